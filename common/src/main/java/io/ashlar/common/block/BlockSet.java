@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import java.util.function.ObjIntConsumer;
 
 /**
- * A mutable, sparse set of blocks of one extent. Each non-empty page has a bitmap of {@link
- * Blocks#PER_PAGE} bits. Not thread-safe.
+ * A mutable, sparse set of blocks of one extent. Blocks are grouped into pages of {@link
+ * Blocks#PER_PAGE}, and the set keeps a bitmap for each page that is not empty. Not thread-safe.
  */
 public final class BlockSet {
 
@@ -111,8 +111,8 @@ public final class BlockSet {
     }
 
     /**
-     * Returns the first block after {@code block} whose membership in the set differs, or {@code
-     * end} if that comes first.
+     * Returns the end of the run that starts at {@code block}, in which either all blocks or no
+     * blocks are in the set. The result is exclusive, and at most {@code end}.
      */
     public long runEnd(long block, long end) {
         boolean in = contains(block);
@@ -172,7 +172,10 @@ public final class BlockSet {
         pages.forEach((page, words) -> consumer.accept(words.clone(), page));
     }
 
-    /** Returns a copy of a page's bitmap with only its lowest {@code bits} set bits. */
+    /**
+     * Returns a copy of a page's bitmap in which only the first {@code bits} of its set bits remain
+     * set.
+     */
     public static long[] firstOf(long[] mask, int bits) {
         long[] first = mask.clone();
         int left = bits;

@@ -1,6 +1,9 @@
 package io.ashlar.common.block;
 
-/** The block: the unit of addressing, checksums and sequence numbers inside Ashlar. */
+/**
+ * Constants for blocks. A block is 4 KiB, and is the unit in which Ashlar addresses data, computes
+ * checksums and records sequence numbers.
+ */
 public final class Blocks {
 
     /** Bytes in a block. */

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * {@code 1.5TiB}. It also parses {@code 10GB} (powers of ten) and {@code 2G} (powers of two, as in
  * qemu-img).
  *
- * @param bytes not negative
+ * @param bytes the size, which must not be negative
  */
 public record ByteSize(long bytes) {
 

@@ -9,7 +9,7 @@ import java.util.Optional;
  * A TCP address, written as {@code host:port}, with IPv6 hosts in brackets.
  *
  * @param host a host name or IP address, not empty
- * @param port 0 to 65535; 0 lets a listener pick a free port
+ * @param port the port number, 0 to 65535; 0 lets a listener pick a free port
  */
 public record HostPort(String host, int port) {
 
@@ -67,7 +67,7 @@ public record HostPort(String host, int port) {
         return literal().isPresent();
     }
 
-    /** Returns the host if it is an IP address. Names are not resolved. */
+    /** Returns the host as an IP address, or empty if it is a name. Names are not resolved. */
     private Optional<InetAddress> literal() {
         try {
             return Optional.of(InetAddress.ofLiteral(host));

@@ -56,8 +56,8 @@ record OwnCertificate(List<X509Certificate> chain, PrivateKey key) {
     }
 
     /**
-     * Checks that the keys form a pair. A renewal replaces two files, so a reload may see only one
-     * of them changed.
+     * Checks that the private and the public key form a pair. A renewal replaces the certificate
+     * file and the key file one after the other, so a reload may see only one of them changed.
      */
     private static boolean matches(PrivateKey secret, PublicKey publicKey) {
         String algorithm =

@@ -37,7 +37,7 @@ record PemFile(Path path, List<Block> blocks) {
     /**
      * The content between a BEGIN line and its END line.
      *
-     * @param label for example {@code CERTIFICATE} or {@code PRIVATE KEY}
+     * @param label the type of the block, for example {@code CERTIFICATE} or {@code PRIVATE KEY}
      * @param body Base64 text; legacy key formats begin with headers
      */
     record Block(String label, String body) {}

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * A duration with a human-readable form, such as {@code 30s}, {@code 15min}, {@code 1h}, {@code 1d}
  * or {@code 1w}.
  *
- * @param seconds at least 1
+ * @param seconds the length of the period, at least 1
  */
 public record Period(long seconds) {
 

@@ -12,8 +12,8 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key manager that presents the most recently loaded certificate. It also keeps the previous one,
- * because a handshake in flight continues to use the alias that it was first given.
+ * A TLS key manager that presents the most recently loaded certificate. It also keeps the previous
+ * certificate, because a handshake that began before the reload still asks for it by its alias.
  */
 final class ReloadableKeyManager extends X509ExtendedKeyManager {
 

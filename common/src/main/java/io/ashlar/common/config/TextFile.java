@@ -24,8 +24,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Reads a hand-edited text file from any editor: UTF-8 or UTF-16, with or without a byte-order
- * mark, and with any line endings. All text files that users supply are read through this class.
+ * The lines of a text file that a user has edited. The file may be UTF-8 or UTF-16, with or without
+ * a byte-order mark, and with any line endings. All text files that users supply are read through
+ * this class.
  *
  * @param path the file's path, for error messages
  * @param lines the trimmed lines. Tabs and Unicode spaces become plain spaces, and zero-width

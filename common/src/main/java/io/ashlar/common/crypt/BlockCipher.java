@@ -6,7 +6,8 @@ import io.ashlar.common.block.Payload;
  * Converts between the plaintext that clients see and the blocks that mirrors store. Not
  * thread-safe.
  *
- * <p>A block that was never written reads as zeros, so mirrors need not store it.
+ * <p>A stored block of zeros is treated as never written, and is returned as zeros without
+ * decryption. Mirrors therefore need not store unwritten blocks.
  */
 public interface BlockCipher {
 
@@ -28,7 +29,7 @@ public interface BlockCipher {
      * Encrypts whole blocks, and computes the checksums of the result.
      *
      * @param first the index of the first block in the volume
-     * @param plain not modified, but the result may share this array
+     * @param plain the plaintext, which is not modified; the result may share this array
      */
     Payload seal(long first, byte[] plain);
 

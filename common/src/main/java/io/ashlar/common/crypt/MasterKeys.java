@@ -168,7 +168,7 @@ public final class MasterKeys implements Reloadable {
     /**
      * Unwraps a volume key.
      *
-     * @param subject describes the key's owner in error messages
+     * @param subject a description of the key's owner, for error messages
      * @throws StorageException {@code LOCKED} if the master key is missing or different, or the
      *     wrapped key is damaged
      */
@@ -202,7 +202,7 @@ public final class MasterKeys implements Reloadable {
         }
     }
 
-    /** Looks up by fingerprint, so that a renamed key is still found. */
+    /** Looks up a master key by its fingerprint, so that a renamed key is still found. */
     private static @Nullable SecretKeySpec byPrint(
             Map<MasterId, SecretKeySpec> keys, String print) {
         return keys.entrySet().stream()

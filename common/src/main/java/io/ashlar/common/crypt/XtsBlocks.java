@@ -33,8 +33,8 @@ record XtsBlocks(Xts xts) implements BlockCipher {
     }
 
     /**
-     * All-zero ciphertext marks an unwritten block. A written block encrypts to zeros with a
-     * probability of 2^-32768.
+     * Returns whether a block was never written, which its all-zero ciphertext shows. A written
+     * block encrypts to zeros with a negligible probability of 2^-32768.
      */
     private static boolean hole(Payload kept, int block) {
         int at = block << Blocks.SHIFT;

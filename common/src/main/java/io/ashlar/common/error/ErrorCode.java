@@ -38,7 +38,10 @@ public enum ErrorCode {
     IN_USE(14),
     /** Not allowed on a read-only export. */
     READ_ONLY(15),
-    /** Unflushed writes were lost, because all in-sync mirrors lost power (P5). */
+    /**
+     * Unflushed writes were lost, because all in-sync mirrors lost power (guarantee P5 in
+     * protocol.md).
+     */
     LOST_UNFLUSHED(16),
     /** The volume is encrypted, and its master key is not available. */
     LOCKED(17);

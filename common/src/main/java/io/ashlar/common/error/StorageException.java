@@ -1,9 +1,9 @@
 package io.ashlar.common.error;
 
 /**
- * An operational failure, with an error code and a message that names the object concerned and the
- * remedy. It is caught only at the boundary of a loop or handler, where it becomes a result or
- * marks a mirror or device as failed.
+ * An operational failure, with an error code and a message that names the affected object and says
+ * what to do. Only the outermost code of an event loop or request handler catches it. That code
+ * either turns it into an error result or marks a mirror or device as failed.
  */
 public final class StorageException extends RuntimeException {
 

@@ -6,12 +6,15 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * The ids that the mapping tables know to have been allocated. Garbage collection must keep data
- * with any other id: it is newer than the tables, or comes from an earlier metadata group that kept
- * running after they were exported.
+ * The set of ids that the metadata group is known to have allocated. Garbage collection on a device
+ * deletes data only if its id is in this set. Any other id was allocated either after the set was
+ * read, or by an earlier metadata group that kept running after its tables were exported to the
+ * current one.
  *
- * @param below the next id to allocate; 0 if no id is known
- * @param but excluded ranges, which an earlier metadata group may have used
+ * @param below the exclusive upper bound of the set, which is the next id to allocate; 0 for the
+ *     empty set
+ * @param but the ranges that are excluded from the set, because an earlier metadata group may have
+ *     used them
  */
 public record KnownIds(long below, List<Range> but) {
 

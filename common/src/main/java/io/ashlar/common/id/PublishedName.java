@@ -3,10 +3,10 @@ package io.ashlar.common.id;
 import java.util.Optional;
 
 /**
- * The export name {@code VOLUME:NUMBER}, with which a node attaches a volume that is published to
- * it. The number identifies the node's publication.
+ * An NBD export name of the form {@code VOLUME:NUMBER}. A node (a client machine) that was granted
+ * access to a volume attaches it under this name. Such a grant is called a publication.
  *
- * @param number the publication's number, above zero
+ * @param number the number that identifies the node's publication, above zero
  */
 public record PublishedName(String volume, long number) {
 

@@ -3,9 +3,9 @@ package io.ashlar.common.id;
 import java.util.regex.Pattern;
 
 /**
- * Names a server: stable, chosen by the operator, unique in the cluster.
+ * The name of a server. The operator chooses it; it is unique in the cluster and never changes.
  *
- * @param name 1 to 63 of {@code a-z 0-9 -}, beginning with a letter
+ * @param name a name of 1 to 63 characters from {@code a-z 0-9 -}, beginning with a letter
  */
 public record ServerId(String name) implements Comparable<ServerId> {
 

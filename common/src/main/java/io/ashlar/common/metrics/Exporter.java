@@ -12,12 +12,15 @@ public interface Exporter {
     /**
      * Listens on this address until the result is closed.
      *
-     * @param fill called before a scrape is answered; returns once the metrics are registered with
-     *     JMX
+     * @param fill a callback that runs before a scrape is answered, and returns once the metrics
+     *     are registered with JMX
      * @throws IOException if the address cannot be bound
      */
     Export serve(InetSocketAddress address, Runnable fill) throws IOException;
 
-    /** Performs the initialization of the first scrape now, and fails if that scrape would. */
+    /**
+     * Runs the initialization that the first scrape would otherwise trigger, and fails if that
+     * scrape would fail.
+     */
     void prepare();
 }

@@ -7,9 +7,9 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Exports the latest metrics sample of each object of one type, such as each volume. It serves
- * objects that can only be sampled on their own thread, which a scrape must not wait for. Only one
- * thread may update it.
+ * Exports the latest metrics sample of each object of one type, such as each volume. It is meant
+ * for objects that can only be sampled on their own thread: that thread stores its samples here, so
+ * a scrape never has to wait for it. Only one thread may update an instance.
  */
 public final class Instances<R extends Record> {
 

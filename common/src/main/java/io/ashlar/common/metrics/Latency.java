@@ -55,7 +55,8 @@ public final class Latency {
     /**
      * A sample of the histogram.
      *
-     * @param within for each bucket, the number of durations up to its bound; the last is the total
+     * @param within for each bucket, the number of durations at or below its upper bound; the last
+     *     element counts all durations
      * @param seconds the sum of all durations
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared

@@ -13,12 +13,12 @@ import javax.management.MBeanServer;
 import javax.management.ObjectName;
 
 /**
- * The metrics of one process, and their export through JMX. Thread-safe.
+ * Holds the metrics of one process, and exports them through JMX. Thread-safe.
  *
  * <p>Process-wide metrics are in the {@linkplain #registry() registry}, with names such as {@code
  * nbd.requests.write}. Objects with many instances, such as volumes, have one MBean each ({@link
- * #show}). A scraper can split its name into labels: {@code ashlar:type=volume,name="db"}. A
- * metric's name ends with its unit, if it has one.
+ * #show}), with a name such as {@code ashlar:type=volume,name="db"} that a scraper can split into
+ * labels. A metric's name ends with its unit, if it has one.
  */
 public final class Metrics implements AutoCloseable {
 
@@ -63,8 +63,9 @@ public final class Metrics implements AutoCloseable {
     /**
      * Registers the metrics of one object, and replaces any with the same type and name.
      *
-     * @param name any text
-     * @param reading supplies a sample on every read, from any thread; must not block
+     * @param name the object's name, which may contain any characters
+     * @param reading the supplier of samples, which is called on every read, from any thread, and
+     *     must not block
      */
     public synchronized <R extends Record> void show(
             String type, String name, Class<R> shape, Supplier<R> reading) {

@@ -1,4 +1,7 @@
-/** One Dropwizard registry per process, exported through JMX under the domain {@code ashlar}. */
+/**
+ * Collects metrics in one Dropwizard registry per process, and exports them through JMX under the
+ * domain {@code ashlar}.
+ */
 @NullMarked
 package io.ashlar.common.metrics;
 

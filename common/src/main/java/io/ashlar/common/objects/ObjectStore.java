@@ -8,10 +8,16 @@ import java.util.List;
  * Stores named objects. A write is atomic, even if the writer crashes. Names are paths separated by
  * slashes. Thread-safe.
  *
- * <p>Failures are {@link StorageException}s. {@code NOT_FOUND} means only that the store reports a
- * particular object as missing. {@code IO} means that the store works but cannot return one object,
- * for example because of a bad sector or an archive tier. {@code NO_SPACE} means that the store is
- * full. A failed write or deletion may still have taken effect.
+ * <p>Failures are {@link StorageException}s. A failed write or deletion may still have taken
+ * effect. Three error codes have a specific meaning:
+ *
+ * <ul>
+ *   <li>{@code NOT_FOUND}: the store has reported that the requested object does not exist. No
+ *       other failure has this code.
+ *   <li>{@code IO}: the store works but cannot return this object, for example because it has a bad
+ *       sector or was moved to an archive tier.
+ *   <li>{@code NO_SPACE}: the store is full.
+ * </ul>
  */
 public interface ObjectStore extends AutoCloseable {
 
@@ -34,8 +40,8 @@ public interface ObjectStore extends AutoCloseable {
     List<Entry> list(String prefix);
 
     /**
-     * Lists the top-level directories: the first segment of each name that has several, sorted and
-     * without slashes.
+     * Lists the top-level directories, sorted. These are the parts of the object names before the
+     * first slash.
      */
     default List<String> directories() {
         return list("").stream()

@@ -25,8 +25,8 @@ public final class Backoff {
     /**
      * Creates a backoff with no recorded failure.
      *
-     * @param first the ceiling of the first delay
-     * @param limit the ceiling of every delay
+     * @param first the upper bound of the first delay
+     * @param limit the upper bound of all delays, at which the doubling stops
      */
     public Backoff(Duration first, Duration limit) {
         this(first, limit, () -> ThreadLocalRandom.current().nextDouble());
@@ -35,7 +35,8 @@ public final class Backoff {
     /**
      * Creates a backoff with a given source of jitter, for tests and simulations.
      *
-     * @param random supplies numbers from 0 (half of the ceiling) to 1 (the ceiling)
+     * @param random a source of numbers from 0 to 1, where 0 selects half of the ceiling and 1 the
+     *     full ceiling
      */
     public Backoff(Duration first, Duration limit, DoubleSupplier random) {
         if (!first.isPositive() || limit.compareTo(first) < 0) {

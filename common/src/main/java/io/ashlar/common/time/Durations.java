@@ -3,8 +3,8 @@ package io.ashlar.common.time;
 import java.time.Duration;
 
 /**
- * Duration arithmetic for start-up code. {@link Duration} multiplies and divides with {@code
- * BigDecimal}, whose first use takes 50 ms.
+ * Multiplies and divides durations for code that runs at start-up. It avoids the corresponding
+ * methods of {@link Duration}, because they use {@code BigDecimal}, whose first use takes 50 ms.
  */
 public final class Durations {
     private Durations() {}

@@ -5,7 +5,7 @@ import java.time.temporal.ChronoUnit;
 
 /**
  * Aligns periodic timers to multiples of their period on the wall clock, so that they wake the CPU
- * together. Alignment never lengthens a pause, so a wrong or jumping clock is harmless.
+ * together. A timer never waits longer than its period, so a wrong or jumping clock is harmless.
  *
  * @deprecated Ashlar no longer aligns its timers. This class remains for programs that were
  *     compiled against it.

@@ -41,7 +41,7 @@ public sealed interface Answer {
     /**
      * The request was refused.
      *
-     * @param message names the object concerned and the remedy, for an operator
+     * @param message the text for an operator, which names the affected object and says what to do
      */
     record Rejected(ErrorCode code, String message) implements Answer {}
 
@@ -73,9 +73,11 @@ public sealed interface Answer {
     }
 
     /**
-     * Jobs, oldest first, with the live runners and the last good backups.
+     * A list of backup jobs, oldest first. It also has the live runners (the processes that run
+     * jobs), and the last successful backups of the requested volumes.
      *
-     * @param nowMillis the leader's clock, in ms since 1970; 0 if it has only just been elected
+     * @param nowMillis the leader's clock, in ms since 1970; 0 if the leader has only just been
+     *     elected
      */
     record Jobs(List<JobRow> jobs, List<RunnerRow> runners, List<BackupRow> backups, long nowMillis)
             implements Answer {
@@ -88,14 +90,17 @@ public sealed interface Answer {
     }
 
     /**
-     * The caller holds the lease.
+     * The caller now holds the volume's lease.
      *
-     * @param view the volume's rows; only the lease holder of {@code epoch} can change their
-     *     in-sync sets
+     * @param view the volume's rows. Their in-sync sets can be changed only by the process that
+     *     holds the lease in {@code epoch}
      */
     record LeaseGranted(long epoch, VolumeView view) implements Answer {}
 
-    /** One result for each change, in the order of the request. */
+    /**
+     * The answer to {@code ChangeMembers}: one result for each requested change of an in-sync set,
+     * in the order of the request.
+     */
     record MembersChanged(List<MemberResult> results) implements Answer {}
 
     /**
@@ -168,14 +173,19 @@ public sealed interface Answer {
     /**
      * The answer to a server's heartbeat.
      *
-     * @param registered false if the server or this process is unknown, and must register again
-     * @param sessionTerm how long the session lasts without another heartbeat
-     * @param handovers the volumes that the server must hand over
-     * @param copyBytesPerSecond this server's share of the cluster's copy budget; 0 for no limit
-     * @param warning a problem of this server, for its log; empty if there is none
-     * @param snapshots volumes that the server coordinates and that have planned snapshots
-     * @param reconnects volumes whose clients must reconnect
-     * @param notice which queries the server should repeat; if empty, it must poll all of them
+     * @param registered whether the leader knows this server process; if not, the server must
+     *     register again
+     * @param sessionTerm how long the server's session lasts without another heartbeat
+     * @param handovers the volumes whose leases the server must hand over to other servers
+     * @param copyBytesPerSecond this server's share of the cluster-wide limit on resync traffic; 0
+     *     for no limit
+     * @param warning a description of a problem with this server, which it should log; empty if
+     *     there is none
+     * @param snapshots the volumes that the server coordinates and for which it must take a
+     *     requested snapshot
+     * @param reconnects the volumes whose clients must reconnect
+     * @param notice a hint about which queries the server should repeat; if it is empty, the server
+     *     must poll with all of them
      */
     record Heard(
             boolean registered,
@@ -259,7 +269,7 @@ public sealed interface Answer {
     /**
      * A request that a volume's clients reconnect.
      *
-     * @param number identifies the request; each server acts on it once
+     * @param number the id of the request; each server acts on an id only once
      * @param awaited the servers that have not acted on it yet
      */
     record Reconnect(VolumeId volume, long number, List<ServerId> awaited) implements Answer {
@@ -280,20 +290,23 @@ public sealed interface Answer {
     record Handover(VolumeId volume, long epoch, ServerId from, ServerId to) implements Answer {}
 
     /**
-     * The mirrors placed on a server and their snapshots. The server uses this for garbage
-     * collection.
+     * The mirrors that a server should store, and the snapshots of their volumes. The server uses
+     * this answer for garbage collection.
      *
-     * @param mirrors the ids of the mirrors
+     * @param mirrors the ids of the mirrors that are placed on the server
      * @param knownMirrors all mirror ids that were ever allocated. A device deletes a mirror only
-     *     if it is known and not listed. Empty if this answer does not list mirrors
+     *     if its id is in this set and not in {@code mirrors}. The set is empty if this answer does
+     *     not list mirrors
      * @param snapshots the snapshots of these mirrors' volumes; a volume without an entry has none
-     * @param knownSnapshots like {@code knownMirrors}, for snapshots
+     * @param knownSnapshots all snapshot ids that were ever allocated. A device deletes a snapshot
+     *     only if its id is in this set and not in {@code snapshots}. The set is empty if this
+     *     answer does not list snapshots
      * @param snapshotsEnded the number of snapshots removed so far, to pass to the next {@code
      *     ListMirrors}
      * @param mirrorsGone the number of mirrors removed so far, to pass to the next {@code
      *     ListMirrors}
-     * @param ended in an incremental answer, which lists no {@code snapshots}: the snapshots
-     *     removed since the previous answer, on any server
+     * @param ended the snapshots that were removed anywhere in the cluster since the previous
+     *     answer. An incremental answer has this field instead of {@code snapshots}
      */
     record MirrorsOn(
             List<MirrorId> mirrors,
@@ -346,7 +359,7 @@ public sealed interface Answer {
     /**
      * One page of the in-sync mirrors on a device.
      *
-     * @param next where the following page begins; 0 after the last
+     * @param next the cursor with which to request the next page; 0 if this is the last page
      */
     record InSyncMirrors(List<InSyncMirror> mirrors, long next) implements Answer {
         /** Copies the list. */
@@ -360,11 +373,11 @@ public sealed interface Answer {
      *
      * @param peers the metadata peers, as {@code id@host:port}
      * @param leader the id of the leader
-     * @param extentsBelowPolicy extents with fewer reachable in-sync mirrors than their policy
-     *     requires
-     * @param extentsMoving extents with a mirror that is being replaced or moved
-     * @param volumesDegraded volumes with an extent below policy; the first ten are listed in
-     *     {@code problems}
+     * @param extentsBelowPolicy the number of extents with fewer reachable in-sync mirrors than
+     *     their policy requires
+     * @param extentsMoving the number of extents with a mirror that is being replaced or moved
+     * @param volumesDegraded the number of volumes that have an extent with too few reachable
+     *     in-sync mirrors; the first ten are listed in {@code problems}
      * @param problems conditions that need an operator's attention
      */
     record Status(
@@ -437,7 +450,8 @@ public sealed interface Answer {
     }
 
     /**
-     * The feature level of a metadata peer.
+     * The feature level of a metadata peer: a number that says which kinds of log event its
+     * software version understands.
      *
      * @param events the highest {@code Event.level()} that the peer can apply
      */

@@ -25,11 +25,12 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * A request to change the mapping tables. The leader validates each command and replicates the
- * result as events.
+ * A request to change the mapping tables. The leader validates each command, and replicates the
+ * resulting change as an event in the Raft log.
  *
- * <p>Every command is idempotent, so it may be sent again after an unknown outcome. A repetition
- * gets the first answer or a {@code CONFLICT}, and never takes effect twice.
+ * <p>Every command is idempotent, so a caller that does not know the outcome may send it again. A
+ * repeated command gets either the original answer or a {@code CONFLICT}, and never takes effect
+ * twice.
  */
 public sealed interface Command {
 
@@ -48,24 +49,27 @@ public sealed interface Command {
      * new epoch within a second or two, without errors for its clients. Clients that attach after
      * that see the new size.
      *
-     * @param sizeBytes the new total size, a multiple of 512; the current size has no effect
+     * @param sizeBytes the new total size, a multiple of 512; if it equals the current size,
+     *     nothing changes
      */
     record GrowVolume(VolumeId volume, long sizeBytes) implements Command {}
 
     /**
-     * Changes a volume's policy: its number of mirrors, its limits, or the wrapping of its key.
-     * Unless only the wrapping changes, the coordinator starts a new epoch, without errors for its
-     * clients. Answered with {@code Volume}.
+     * Changes a volume's policy: its number of mirrors, its rate limits, or the master key that
+     * wraps its encryption key. The coordinator then starts a new epoch, without errors for its
+     * clients. A change of only the master key needs no new epoch. Answered with {@code Volume}.
      *
-     * @param expected the policy that the caller read; {@code CONFLICT} if it has changed since
+     * @param expected the policy that the caller last read; the answer is {@code CONFLICT} if the
+     *     policy has changed since
      */
     record ConfigureVolume(VolumeId volume, VolumePolicy expected, VolumePolicy next)
             implements Command {}
 
     /**
-     * Grants a node access to a volume. Only nodes that a volume is published to may use it.
-     * Answered with {@code Volume}, whose row contains the publication. An earlier client may keep
-     * working until a client has attached under the new publication.
+     * Publishes a volume to a node, which grants that client machine access to it. A published
+     * volume may be used only by the nodes that it is published to. A client that attached earlier
+     * may keep working until another client attaches under the new publication. Answered with
+     * {@code Volume}, whose row contains the publication.
      *
      * @param node any name that is unique among the nodes that use volumes
      * @param shared whether other nodes that also ask for sharing may use the volume at the same
@@ -77,16 +81,18 @@ public sealed interface Command {
     /**
      * Revokes a node's access to a volume, or that of all nodes if {@code node} is empty.
      *
-     * @param number the publication to revoke, so that a later one for the same node stays; 0 for
-     *     any
+     * @param number the number of the publication to revoke, which keeps a delayed command from
+     *     revoking a later publication for the same node; 0 matches any number
      */
     record UnpublishVolume(String volume, String node, long number) implements Command {}
 
     /**
      * Deletes a volume. Its servers then delete its mirrors.
      *
-     * @param force delete it even if a live coordinator holds its lease, or it is published
-     * @param snapshots also delete its snapshots; otherwise a volume with snapshots is refused
+     * @param force whether to delete the volume even if a live coordinator holds its lease, or it
+     *     is published to a node
+     * @param snapshots whether to delete its snapshots too; if false, the command is refused for a
+     *     volume that has snapshots
      */
     record DeleteVolume(String name, boolean force, boolean snapshots) implements Command {
 
@@ -97,8 +103,9 @@ public sealed interface Command {
     }
 
     /**
-     * Plans snapshots of volumes. Their coordinators take them within about a second, and {@code
-     * SnapshotRow.taken} then returns true. Answered with {@code Snapshots}.
+     * Requests snapshots of volumes. Each snapshot is first recorded as planned. The volume's
+     * coordinator takes it within about a second, and {@code SnapshotRow.taken} then returns true.
+     * Answered with {@code Snapshots}.
      *
      * @param request an idempotency key chosen by the caller: repeating it plans no further
      *     snapshots
@@ -144,7 +151,8 @@ public sealed interface Command {
      * group's snapshots, or with {@code NOT_FOUND} if the group was abandoned.
      *
      * @param epoch the coordinator's lease epoch
-     * @param stage READY or HOLDING
+     * @param stage the stage that the coordinator has reached: {@code READY} to take the snapshot,
+     *     or {@code HOLDING} back writes
      */
     record AdvanceSnapshot(
             VolumeId volume, SnapshotId snapshot, long epoch, SnapshotGroup.Stage stage)
@@ -153,16 +161,17 @@ public sealed interface Command {
     /**
      * Abandons a snapshot that cannot be taken, and the others in its group.
      *
-     * @param reason shown to operators
+     * @param reason the explanation that is shown to operators
      */
     record GiveUpSnapshot(VolumeId volume, SnapshotId snapshot, String reason) implements Command {}
 
     /**
-     * Creates a schedule that takes snapshots periodically, of all its volumes at the same instant.
-     * If these volumes already have a schedule with this period, it is changed. Answered with
-     * {@code Schedules}.
+     * Creates a schedule that periodically takes snapshots of the given volumes, all at the same
+     * instant. If these volumes already have a schedule with this period, that schedule is changed
+     * instead. Answered with {@code Schedules}.
      *
-     * @param atSeconds one of the due times, in seconds after midnight UTC
+     * @param atSeconds the time of day of one run, in seconds after midnight UTC; the other runs
+     *     are whole periods away from it
      * @param keep the number of snapshots to keep for each volume
      */
     record SetSchedule(List<String> volumes, Period every, long atSeconds, int keep)
@@ -177,7 +186,7 @@ public sealed interface Command {
     /**
      * Removes a snapshot schedule.
      *
-     * @param snapshots also delete the snapshots that it created
+     * @param snapshots whether to delete the snapshots that the schedule created, too
      */
     record RemoveSchedule(long schedule, boolean snapshots) implements Command {}
 
@@ -192,14 +201,14 @@ public sealed interface Command {
     /**
      * Internal to the leader: deletes a snapshot that a schedule created.
      *
-     * @param device the nearly full device that caused the deletion; empty if the schedule has
-     *     enough newer snapshots
+     * @param device the nearly full device on which the deletion is to free space; empty if the
+     *     snapshot is deleted because the schedule has enough newer ones
      */
     record ExpireSnapshot(VolumeId volume, SnapshotId snapshot, String device) implements Command {}
 
     /**
-     * Creates a job, or changes the one that these volumes have for this store. Answered with
-     * {@code Jobs}.
+     * Creates a backup job. If these volumes already have a job for the same backup store, that job
+     * is changed instead. Answered with {@code Jobs}.
      *
      * @param atMillis the caller's clock, in ms since 1970
      */
@@ -211,19 +220,23 @@ public sealed interface Command {
         }
     }
 
-    /** Removes a job and its snapshots, even during a run. Succeeds if the job does not exist. */
+    /**
+     * Removes a backup job and its temporary snapshots, even during a run. Succeeds if the job does
+     * not exist.
+     */
     record RemoveJob(long job) implements Command {}
 
     /**
-     * Requests a run without waiting for the due time.
+     * Requests that a backup job run now, without waiting for its due time.
      *
-     * @param epoch the job epoch that the caller read; a run in a later epoch satisfies the request
+     * @param epoch the job's epoch (its count of attempts) as the caller last read it; if a later
+     *     attempt has already started, that attempt satisfies the request
      */
     record RequestJob(long job, long epoch) implements Command {}
 
     /**
-     * Internal to the leader: assigns a job to an idle runner in the next epoch, and plans its
-     * snapshots.
+     * Internal to the leader: starts a run of a backup job. It increments the job's epoch, assigns
+     * the job to an idle runner, and plans the snapshots to back up.
      *
      * @param epoch the epoch of the job's last run
      * @param now the leader's clock, in ms since 1970
@@ -231,8 +244,8 @@ public sealed interface Command {
     record StartJob(long job, long epoch, long runner, long now) implements Command {}
 
     /**
-     * A runner reports the end of a run, whose remaining snapshots are deleted. Refused with {@code
-     * FENCED} if the job is in another epoch.
+     * A runner reports that a run of a backup job has ended. The run's remaining snapshots are
+     * deleted. Refused with {@code FENCED} if the job is in another epoch.
      *
      * @param complete whether all backups are stored; otherwise the run is retried
      * @param failure the error message; empty if there was no error
@@ -240,27 +253,27 @@ public sealed interface Command {
     record EndJob(long job, long epoch, boolean complete, String failure) implements Command {}
 
     /**
-     * Records a stored backup as its volume's last good one, unless a backup of a later snapshot is
-     * already recorded.
+     * Records a stored backup as the last good backup of its volume, unless a backup of a later
+     * snapshot is already recorded. If a job made the backup, the job's temporary snapshot of the
+     * volume is deleted.
      *
-     * @param job the job that made the backup, whose snapshot of the volume is deleted; 0 for a
-     *     manual backup
-     * @param epoch the epoch of that job's run; {@code FENCED} if the run has ended
+     * @param job the id of the job that made the backup; 0 for a manual backup
+     * @param epoch the epoch of that job's run; the answer is {@code FENCED} if that run has ended
      */
     record RecordBackup(BackupRow backup, long job, long epoch) implements Command {}
 
     /**
-     * Starts a runner's session.
+     * Starts the session of a runner, which is a process that runs backup jobs.
      *
      * @param runner a positive id chosen by the process
      */
     record RegisterRunner(long runner, String name) implements Command {}
 
     /**
-     * Ends a runner's session. The snapshots of its job are deleted, and the job is due again at
-     * once.
+     * Ends a runner's session. If it was running a backup job, that job's snapshots are deleted and
+     * the job is retried.
      *
-     * @param expired true if its heartbeats stopped, false if it is shutting down
+     * @param expired true if the runner's heartbeats have stopped, false if it is shutting down
      */
     record RemoveRunner(long runner, boolean expired) implements Command {}
 
@@ -270,7 +283,8 @@ public sealed interface Command {
      * @param request an idempotency key chosen by the caller: repeating it creates no second volume
      * @param volume the name of the snapshot's volume
      * @param name the name of the clone
-     * @param sizeBytes 0 for the snapshot's size; bytes beyond that size read as zeros
+     * @param sizeBytes the size of the clone, or 0 to use the snapshot's size; bytes beyond the
+     *     snapshot's size read as zeros
      */
     record CloneSnapshot(
             UUID request,
@@ -295,8 +309,8 @@ public sealed interface Command {
     record DeleteSnapshot(String volume, String name) implements Command {}
 
     /**
-     * Registers a server process with its addresses and devices, and starts its session. The leases
-     * of the server's earlier processes become available.
+     * Registers a server process with its addresses and devices, and starts its session. Leases
+     * that earlier processes of the same server still hold can then be granted again.
      */
     record RegisterServer(
             ServerId server,
@@ -309,9 +323,10 @@ public sealed interface Command {
             implements Command {}
 
     /**
-     * A device as its server registers it.
+     * A device as its server describes it when it registers.
      *
-     * @param generation must not be older than the registered generation
+     * @param generation the generation stored on the device, which increases with each start of the
+     *     server; it must not be older than the one in the tables
      */
     record OfferedDevice(
             DeviceId id, String path, long capacityBytes, DeviceGeneration generation) {
@@ -321,7 +336,10 @@ public sealed interface Command {
         }
     }
 
-    /** Records how far extents are flushed. A report that changes nothing is ignored. */
+    /**
+     * Records the position up to which each of the given extents is flushed. A report that advances
+     * no position is ignored.
+     */
     record RecordFlushes(List<ExtentFlush> flushes) implements Command {
         /** Copies the list. */
         public RecordFlushes {
@@ -331,10 +349,11 @@ public sealed interface Command {
 
     /**
      * Records that in-sync mirrors were rolled back to an older state, and ends the leases of their
-     * volumes. A mirror is ignored if its in-sync set has changed since it was listed.
+     * volumes. A mirror is ignored if its in-sync set has changed since the server obtained it from
+     * {@code ListInSyncMirrors}.
      *
      * @param process the registered process of the server that has the device
-     * @param mirrors the mirrors, as {@code ListInSyncMirrors} returned them
+     * @param mirrors the rolled-back mirrors, as {@code ListInSyncMirrors} returned them
      */
     record ReportRollback(Holder process, DeviceId device, List<InSyncMirror> mirrors)
             implements Command {
@@ -350,8 +369,8 @@ public sealed interface Command {
     /**
      * Acquires a volume's lease in the next epoch. The lease is granted if it is free, if its
      * holder's session has expired, if its holder's server has restarted, or if {@code force} is
-     * set. The current lease holder gets its existing grant again. Otherwise the answer is {@code
-     * HELD}.
+     * set. A caller that already holds the lease gets its existing grant again. In all other cases
+     * the answer is {@code HELD}.
      */
     record AcquireLease(VolumeId volume, Holder holder, boolean force) implements Command {}
 
@@ -384,8 +403,8 @@ public sealed interface Command {
     }
 
     /**
-     * Completes a takeover: records the mirrors that stay in sync, and the first sequence number of
-     * the new epoch.
+     * Completes a new coordinator's takeover of an extent. It records the mirrors that stay in
+     * sync, and the first sequence number of the new epoch.
      */
     record Activate(
             ExtentId extent,
@@ -405,18 +424,20 @@ public sealed interface Command {
             implements MemberChange {}
 
     /**
-     * Records that clients were told about the loss of unflushed writes (P5). The in-sync set and
-     * its version do not change.
+     * Records that clients were told about the loss of unflushed writes (guarantee P5 in
+     * protocol.md). The in-sync set and its version do not change.
      *
-     * @param losses the number of lossy activations that clients know about
+     * @param losses the number of losses that clients were told about. Each takeover that may have
+     *     lost writes (a lossy activation) counts as one
      */
     record RecordLossTold(ExtentId extent, long epoch, long setVersion, long losses)
             implements MemberChange {}
 
     /**
-     * Promotes a mirror at an operator's request, after the mirrors with the extent's last writes
-     * are permanently lost (P6). Refused while the extent can be served without it. Ends the
-     * volume's lease, so a coordinator that waits for the abandoned mirrors must acquire a new one.
+     * Declares a mirror authoritative at an operator's request, after the mirrors with the extent's
+     * last writes are permanently lost (guarantee P6 in protocol.md). The command is refused if the
+     * extent can be served without an override. It ends the volume's lease, so a coordinator that
+     * is still waiting for the lost mirrors must acquire a new one.
      *
      * @param setVersion the version of the in-sync set that the operator saw
      * @param mirror the mirror to promote; if it is already in sync, the other reachable in-sync
@@ -463,11 +484,12 @@ public sealed interface Command {
     /**
      * Internal to the leader: changes the list of an extent's mirrors.
      *
-     * @param planVersion the plan version that the extent's row must have
-     * @param mirrors the existing mirrors to keep, retiring ones included, in order; a new mirror
-     *     is appended
+     * @param planVersion the version that the list of mirrors must currently have, for
+     *     compare-and-set
+     * @param mirrors the existing mirrors to keep, in order and including the retiring ones
      * @param retiring the mirrors to remove once enough others are in sync
-     * @param addOn the device for a new mirror
+     * @param addOn the device on which to place a new mirror, which is appended to the list; empty
+     *     to add none
      */
     record PlanMirrors(
             ExtentId extent,

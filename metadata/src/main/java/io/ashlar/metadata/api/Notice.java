@@ -1,14 +1,15 @@
 package io.ashlar.metadata.api;
 
 /**
- * Tells a server, in the answer to its heartbeat, which queries it should repeat. This is only a
- * hint and may be slightly stale; no decision depends on it.
+ * Tells a server, in the answer to its heartbeat, which queries it should repeat because their
+ * results have changed. This is only a hint that saves polling. It may be slightly stale, and
+ * correctness does not depend on it.
  *
- * @param work whether {@link Query.ListNeglected} or {@link Query.ListReplanned} has volumes for
- *     the server
+ * @param work whether {@link Query.ListNeglected} or {@link Query.ListReplanned} would return
+ *     volumes for the server
  * @param servers a value that changes whenever a row of the servers table changes
- * @param ended a value that changes whenever a mirror is removed, or a snapshot that the server may
- *     store
+ * @param ended a value that changes whenever any mirror is removed, and whenever a snapshot that
+ *     the server may store is removed
  */
 public record Notice(boolean work, long servers, long ended) {
 

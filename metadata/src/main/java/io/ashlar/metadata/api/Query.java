@@ -17,7 +17,8 @@ public sealed interface Query {
     /**
      * Lists volumes that are not deleted. Use {@link VolumePages} for long lists.
      *
-     * @param health whether to count their mirrors, which reads the row of every extent
+     * @param health whether to include each volume's counts of in-sync and reachable mirrors, which
+     *     requires reading the row of every extent
      * @param selection the volumes to list
      */
     record ListVolumes(boolean health, VolumeSelection selection) implements Query {
@@ -40,11 +41,12 @@ public sealed interface Query {
     record ReadVolume(VolumeId volume) implements Query {}
 
     /**
-     * Lists snapshots, grouped by volume. Each row has only the snapshot point of its first extent,
-     * which is enough to show that it is taken. Use {@link SnapshotPages} for long lists.
+     * Lists snapshots, grouped by volume. To keep the answer small, each row has the snapshot point
+     * of only its first extent, which is enough to show that the snapshot is taken. Use {@link
+     * SnapshotPages} for long lists.
      *
-     * @param name list only snapshots with this name; empty for all
-     * @param after list only snapshots after this key, which need not exist
+     * @param name the name that the listed snapshots must have; empty for any name
+     * @param after the key after which the list starts; no snapshot needs to have this key
      * @param most the maximum number of results; 0 for no limit
      */
     record ListSnapshots(String name, Optional<SnapshotKey> after, int most) implements Query {
@@ -56,9 +58,9 @@ public sealed interface Query {
     }
 
     /**
-     * A long poll for the progress of a snapshot group. It returns when all snapshots have reached
-     * {@code stage}, or after a short timeout. The rows have no snapshot points. The list is empty
-     * once the group is taken or abandoned.
+     * A long poll for the progress of a snapshot group. It returns the group's rows, without their
+     * snapshot points, when all snapshots have reached {@code stage} or after a short timeout. The
+     * returned list is empty once the group is taken or abandoned.
      */
     record AwaitSnapshots(SnapshotId group, SnapshotGroup.Stage stage) implements Query {}
 
@@ -66,9 +68,11 @@ public sealed interface Query {
     record ListSchedules() implements Query {}
 
     /**
-     * Lists jobs, runners and last good backups. Answered with {@code Jobs}.
+     * Lists backup jobs, the runners that execute them, and the last good backups of volumes.
+     * Answered with {@code Jobs}.
      *
-     * @param volumes the volumes whose jobs and backups to list; empty for all jobs and no backups
+     * @param volumes the volumes whose jobs and backups to list; if empty, all jobs are listed but
+     *     no backups
      */
     record ListJobs(List<VolumeId> volumes) implements Query {
         /** Copies the list. */
@@ -78,10 +82,10 @@ public sealed interface Query {
     }
 
     /**
-     * Renews a runner's session in the leader's memory. Answered with {@code Jobs}: the runner's
-     * own row if it is registered, and the job assigned to it.
+     * Renews a backup runner's session in the leader's memory. The answer is a {@code Jobs} with
+     * the runner's own row, if it is registered, and the job that is assigned to it.
      *
-     * @param busy whether the runner cannot start a run now
+     * @param busy whether the runner is currently unable to start a job
      */
     record RunnerHeartbeat(long runner, boolean busy) implements Query {}
 
@@ -101,10 +105,10 @@ public sealed interface Query {
     /**
      * Lists the mirrors placed on a server, and the snapshots of their volumes.
      *
-     * @param snapshotsEnded the value from the previous answer; snapshots are listed only if one
-     *     was removed since
-     * @param mirrorsGone the value from the previous answer; mirrors are listed if one was removed
-     *     since, and with every full list of snapshots
+     * @param snapshotsEnded the count of removed snapshots from the previous answer; snapshots are
+     *     listed only if the count has changed
+     * @param mirrorsGone the count of removed mirrors from the previous answer; mirrors are listed
+     *     only if the count has changed, or if the answer has a full list of snapshots
      * @param incremental whether the answer may list the removed snapshots instead of the remaining
      *     ones
      */
@@ -137,9 +141,9 @@ public sealed interface Query {
 
     /**
      * Lists volumes that have no coordinator but need one, and that this server should take over. A
-     * volume needs a coordinator for a resync, a mirror move, an override, a planned snapshot, or
-     * to copy its parent's data. The live server with an in-sync mirror whose name sorts first is
-     * chosen.
+     * volume without clients needs a coordinator to resync or move a mirror, to complete an
+     * operator's override, to take a snapshot, or to copy data from its parent snapshot. Among the
+     * live servers that have an in-sync mirror, the one whose name sorts first gets the volume.
      */
     record ListNeglected(ServerId server) implements Query {}
 
@@ -150,26 +154,30 @@ public sealed interface Query {
     record ListReplanned(ServerId server) implements Query {}
 
     /**
-     * Reads cluster events.
+     * Reads cluster events, as {@code ashlar events} shows them.
      *
-     * @param from the number of the first event; -n for the newest n events
+     * @param from the number of the first event to read; a negative value -n selects the newest n
+     *     events
      * @param most the maximum number of events in the answer
      */
     record ReadNews(long from, int most) implements Query {}
 
     /**
-     * Reads one part of a consistent copy of the tables, as of the request for the first part.
+     * Reads one part of a consistent copy of the tables. All parts show the tables as they were
+     * when the first part was requested.
      *
      * @param copy an id chosen by the caller, the same for all parts of a copy
-     * @param part the part number, in sequence from 0; the previous part may be requested again
+     * @param part the part number. Parts must be requested in order from 0, but the most recent one
+     *     may be requested again
      */
     record CopyTables(UUID copy, int part) implements Query {}
 
     /**
      * Reads the cluster's status.
      *
-     * @param brief return only the cluster's id, peers and settings, and 0 for all counts. A
-     *     starting server uses this so that it does not wait for degraded volumes to be counted
+     * @param brief whether to return only the cluster's id, peers and settings, with 0 for all
+     *     counts. A starting server sets this so that it does not wait for degraded volumes to be
+     *     counted
      */
     record ShowStatus(boolean brief) implements Query {
 
@@ -180,9 +188,11 @@ public sealed interface Query {
     }
 
     /**
-     * Requests a handover of a volume, without errors for its clients. The answer comes at once.
-     * The lease holder learns of the request with its next heartbeat, and the lease shows when the
-     * handover is complete. Repeat the query until then, because a new leader does not know of it.
+     * Requests that a volume's lease be handed over to another server, without errors for its
+     * clients. The leader answers at once, and tells the lease holder in the answer to its next
+     * heartbeat. The handover is complete when the volume's lease names the new server. Repeat the
+     * query until then, because the request is kept only in the leader's memory and is lost if the
+     * leader changes.
      *
      * @param to the target server; empty to let the leader choose
      */

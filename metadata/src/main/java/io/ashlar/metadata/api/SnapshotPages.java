@@ -29,7 +29,7 @@ public final class SnapshotPages {
      * Returns the snapshots with this name, at most one for each volume. The result is filtered
      * here too, because a leader of an earlier version ignores the filter.
      *
-     * @param name empty for all snapshots
+     * @param name the snapshot name to look for; empty for all snapshots
      */
     public List<SnapshotRow> named(String name) {
         List<SnapshotRow> all = new ArrayList<>();

@@ -8,9 +8,9 @@ import java.util.Optional;
 /**
  * Selects the volumes for a query, in the order of their names.
  *
- * @param prefix only names with this prefix
- * @param state only volumes in this state; empty for any state
- * @param after only names after this one, which need not exist
+ * @param prefix the prefix that the names must have
+ * @param state the state that the volumes must be in; empty for any state
+ * @param after the name after which the selection starts; no volume needs to have this name
  * @param most the maximum number of volumes; 0 for no limit
  */
 public record VolumeSelection(String prefix, Optional<VolumeState> state, String after, int most) {

@@ -20,14 +20,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The input for the {@link Notice} in every server's heartbeat answer. It is computed once for all
- * servers, in one pass over the unsettled extents.
+ * A summary of the tables from which the leader builds the {@link Notice} in each heartbeat answer.
+ * The notice tells a server which queries to repeat. The summary is computed once for all servers,
+ * in one pass over the extents that may need work.
  *
- * @param called the servers that have volumes to take over or to read again
- * @param serversSince the log index at which these server rows were first seen
- * @param ended the number of mirrors and snapshots removed so far
- * @param snapshotsEnded how many of those are snapshots
- * @param elsewhere for each server, how many of those snapshots it is known not to have stored
+ * @param called the servers that must take over a volume, or reread the rows of a volume that they
+ *     coordinate
+ * @param serversSince the log index at which the servers table was first seen with the rows in
+ *     {@code servers}
+ * @param ended the total number of mirrors and snapshots removed so far
+ * @param snapshotsEnded the number of snapshots removed so far
+ * @param elsewhere for each server, the number of removed snapshots that it is known not to have
+ *     stored, and so need not be notified of
  */
 public record Agenda(
         Set<ServerId> called,
@@ -38,12 +42,12 @@ public record Agenda(
         Map<ServerId, Long> elsewhere) {
 
     /**
-     * A volume with more extents is assumed to be on every server, because checking would cost more
-     * than it saves.
+     * A volume with more extents than this is assumed to be on every server, because finding its
+     * servers would cost more than notifying all of them.
      */
     private static final int MAX_EXTENTS = 64;
 
-    /** Creates an agenda in which every removal concerns every server. */
+    /** Creates an agenda in which every server is notified of every removed mirror or snapshot. */
     public Agenda(Set<ServerId> called, List<ServerRow> servers, long serversSince, long ended) {
         this(called, servers, serversSince, ended, -1, Map.of());
     }
@@ -78,7 +82,10 @@ public record Agenda(
                 before.map(last -> last.countElsewhere(tables, servers)).orElse(Map.of()));
     }
 
-    /** Counts the snapshots removed since this agenda, for each server that stored none of them. */
+    /**
+     * Returns the updated {@code elsewhere} counts. The snapshots removed since this agenda are
+     * added for each server that stored none of them.
+     */
     private Map<ServerId, Long> countElsewhere(TablesView tables, List<ServerRow> now) {
         List<SnapshotKey> keys = EndedSnapshots.since(tables, snapshotsEnded).orElse(List.of());
         if (keys.isEmpty()) {
@@ -96,8 +103,8 @@ public record Agenda(
     }
 
     /**
-     * A removed volume has no servers here. All servers learn of it because its mirrors were
-     * removed.
+     * Removes the servers that store the volume from {@code servers}. If the volume no longer
+     * exists, none is removed: all servers are notified anyway, because its mirrors were removed.
      */
     private static void removeServersOf(TablesView tables, VolumeId volume, Set<ServerId> servers) {
         if (servers.isEmpty()) {

@@ -46,7 +46,7 @@ public final class Catalog implements MetadataClient {
     /**
      * Forms a cluster that records cluster events.
      *
-     * @param clock returns the time in ms since 1970
+     * @param clock the source of the time, in ms since 1970
      */
     public Catalog(ClusterId cluster, Duration sessionTerm, LongSupplier clock) {
         this.sessionTerm = sessionTerm;

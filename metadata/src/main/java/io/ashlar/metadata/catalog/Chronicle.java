@@ -33,8 +33,9 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Applies events, and records the cluster events that {@code ashlar events} shows in a table of
- * bounded size. The rows must be identical on every metadata peer and in every version.
+ * Applies log events to the tables, and records what changed as cluster events: the history for
+ * operators that {@code ashlar events} shows. The history is a table of bounded size. Every
+ * metadata peer must write identical rows to it, whichever version it runs.
  */
 public final class Chronicle {
 
@@ -113,7 +114,10 @@ public final class Chronicle {
         tables.putNewsRange(new NewsRange(first, range.next() + 1, bytes));
     }
 
-    /** Reads the tables before the event. The returned supplier compares them afterwards. */
+    /**
+     * Reads the state before an event is applied. The returned supplier, called after the event,
+     * compares the tables with that state and returns the cluster events to record.
+     */
     private Supplier<List<NewsRow>> watch(Event event) {
         return switch (event) {
             case Event.VolumeCreated e ->
@@ -190,7 +194,7 @@ public final class Chronicle {
         return () -> List.of(row(kind, "", server.name(), "", 0, ""));
     }
 
-    /** Records the deletion only if the snapshot was taken. */
+    /** Records the deletion of a snapshot, unless it was only planned and never taken. */
     private Supplier<List<NewsRow>> snapshot(Event.SnapshotDeleted e) {
         List<NewsRow> news =
                 tables
@@ -214,7 +218,10 @@ public final class Chronicle {
         return snapshot(NewsKind.SNAPSHOT_FAILED, e.volume(), e.snapshot(), e.reason());
     }
 
-    /** Records only deletions for lack of space, not routine retention. */
+    /**
+     * Records the deletion of a scheduled snapshot only if it was deleted to free space, and not by
+     * routine retention.
+     */
     private Supplier<List<NewsRow>> expired(Event.SnapshotExpired e) {
         return e.device().isEmpty()
                 ? NOTHING

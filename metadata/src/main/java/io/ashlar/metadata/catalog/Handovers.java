@@ -27,18 +27,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Tracks requested handovers, which the leader passes to the lease holder in its next heartbeat
- * answer. A draining server is told to hand over all its volumes.
+ * Tracks requests to hand a volume over to another server. The leader passes each request to the
+ * lease holder in the answer to its next heartbeat. A draining server is told to hand over all its
+ * volumes.
  *
  * <p>Requests are kept only in the leader's memory. The tables do not change until the lease holder
- * releases its lease, and the caller repeats its request until then. Not thread-safe. Times are
- * nanoseconds of a monotonic clock.
+ * releases its lease, so the requester repeats its request until then, in case the leader changes.
+ * Not thread-safe. Times are nanoseconds of a monotonic clock.
  */
 public final class Handovers {
 
     private static final long REQUEST_TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
 
-    /** Limits the handovers of a draining server, because each causes a short takeover. */
+    /**
+     * The most handovers that a draining server is given in one heartbeat answer. There is a limit
+     * because each handover causes a short takeover.
+     */
     private static final int MAX_PER_HEARTBEAT = 16;
 
     private record Request(Answer.Handover handover, long at) {}
@@ -49,8 +53,8 @@ public final class Handovers {
     public Handovers() {}
 
     /**
-     * Validates a request and chooses the target. If the volume is already on the target, the
-     * answer has that server as both source and target, so that a repeated request succeeds.
+     * Validates a request and chooses the target server. If the volume is already on the target,
+     * the answer has that server as both source and target, so that a repeated request succeeds.
      */
     static Answer plan(TablesView tables, Observed observed, Query.WantHandover query) {
         try {
@@ -128,7 +132,8 @@ public final class Handovers {
     /**
      * Returns the handovers that a server must perform, and drops completed or expired requests.
      *
-     * @param observed used to keep unreachable servers from being chosen as targets of a drain
+     * @param observed the leader's observations, which keep unreachable servers from being chosen
+     *     as targets of a drain
      */
     public List<Answer.Handover> of(
             TablesView tables, Observed observed, ServerId holder, long now) {

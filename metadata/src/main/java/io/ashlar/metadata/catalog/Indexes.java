@@ -20,15 +20,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Maintains the indexes {@code placed}, {@code held}, {@code unsettled} and {@code heirs}. They let
- * an idle cluster find that there is no work without reading every row. They are derived from the
- * other tables, and change in the same write.
+ * Maintains four indexes, which let the leader of an idle cluster find that there is no work
+ * without reading every row. They are derived from the other tables, and are updated in the same
+ * write.
+ *
+ * <ul>
+ *   <li>{@code placed}: the mirrors on each device
+ *   <li>{@code held}: the leases that each server holds
+ *   <li>{@code unsettled}: the extents that may need work, such as a resync
+ *   <li>{@code heirs}: the clones of each snapshot
+ * </ul>
  */
 public final class Indexes {
 
     private final Tables tables;
 
-    /** The last volume row that was used. It is large, and one event needs it for each extent. */
+    /**
+     * The volume row that was used last. It is cached because it is large, and an event may need it
+     * once for each extent.
+     */
     private Optional<VolumeRow> cachedVolume = Optional.empty();
 
     Indexes(Tables tables) {
@@ -164,7 +174,9 @@ public final class Indexes {
     }
 
     /**
-     * The first extent may not exist yet, because a new volume's row is written before its extents.
+     * Updates the unsettled index for the volume's first extent, under which work for the whole
+     * volume is listed. That extent may not exist yet, because a new volume's row is written before
+     * its extents.
      */
     private void settleFirst(VolumeRow volume) {
         tables.extents().get(volume.extents().getFirst()).ifPresent(row -> settle(volume, row));

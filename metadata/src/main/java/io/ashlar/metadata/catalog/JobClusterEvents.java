@@ -11,16 +11,23 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Builds the cluster events for jobs: schedule changes, failures and recoveries. Consecutive
- * successful runs add none.
+ * Builds the cluster events for backup jobs. An event is recorded when a job is created, changed or
+ * removed, when it fails, and when it succeeds after a failure. A routine successful run records no
+ * event.
  */
 final class JobClusterEvents {
-    /** The reason may differ in each attempt. Later failures appear only in the job's row. */
+    /**
+     * The number of consecutive failures that are recorded as cluster events. There is a limit
+     * because the reason may differ in each attempt. Later failures appear only in the job's row.
+     */
     private static final int REPORTED_FAILURES = 3;
 
     private JobClusterEvents() {}
 
-    /** Reads a job before an event. The returned supplier compares it afterwards. */
+    /**
+     * Reads a job before an event is applied. The returned supplier, called after the event,
+     * compares the job with that state and returns the cluster events to record.
+     */
     static Supplier<List<NewsRow>> watch(TablesView tables, long id, long atMillis) {
         Optional<JobRow> before = tables.jobs().get(id);
         return () -> {

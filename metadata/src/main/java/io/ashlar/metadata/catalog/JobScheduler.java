@@ -16,7 +16,8 @@ import java.util.function.DoubleSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Runs on the leader: expires the sessions of runners, and assigns due jobs to idle runners.
+ * Assigns due backup jobs to idle runners (the processes that execute them), and expires the
+ * sessions of silent runners. It runs on the leader.
  *
  * <p>Due jobs are derived from the tables and the time, so a new leader continues where the
  * previous one stopped. Only heartbeats and retry delays are kept in memory. Thread-safe. The
@@ -26,11 +27,12 @@ public final class JobScheduler {
     /** A runner's session ends after this long without a heartbeat. */
     public static final Duration SESSION = Duration.ofSeconds(15);
 
-    /** A runner that has been silent for longer gets no job. */
+    /** A runner gets no job if its last heartbeat is older than this. */
     private static final long RESPONSIVE_NANOS = Duration.ofSeconds(5).toNanos();
 
     /**
-     * The most that one check adds to a runner's silence. A longer gap is a pause of the leader.
+     * The most time that one check adds to a runner's time without a heartbeat. A longer gap
+     * between two checks means that the leader itself was paused.
      */
     private static final long MAX_STEP_NANOS = Duration.ofSeconds(2).toNanos();
 
@@ -49,7 +51,7 @@ public final class JobScheduler {
     /**
      * Creates a scheduler that has received no heartbeats.
      *
-     * @param random supplies numbers from 0 to 1, for retry jitter and the choice of runner
+     * @param random a source of numbers from 0 to 1, for retry jitter and the choice of runner
      */
     public JobScheduler(DoubleSupplier random) {
         this.random = random;
@@ -77,7 +79,7 @@ public final class JobScheduler {
         List<RunnerRow> idle = checkSessions(tables, nanos, due);
         List<JobRow> jobs = tables.jobs().rows();
         retries.keySet().retainAll(jobs.stream().map(JobRow::id).collect(Collectors.toSet()));
-        // The job that started longest ago goes first, so that none starves.
+        // The job whose last run started earliest goes first, so that no job starves.
         List<JobRow> waiting =
                 jobs.stream()
                         .filter(job -> isDue(job, now, nanos))
@@ -116,7 +118,8 @@ public final class JobScheduler {
 
     private boolean isDue(JobRow job, long now, long nanos) {
         JobState state = job.state();
-        // Snapshots and backups are named after the second in which their run started.
+        // A job must not start twice in one second, because its snapshots and backups are named
+        // after the second in which the run started.
         if (state.running() || now / 1000 == state.startedMillis() / 1000) {
             return false;
         }
@@ -148,8 +151,8 @@ public final class JobScheduler {
     }
 
     /**
-     * Prefers another runner after a failure, because the last one may lack the key file or the
-     * mount.
+     * Chooses a runner. After a failure it prefers a different one, because the previous runner may
+     * lack the key file or the mount of the backup store.
      */
     private RunnerRow choose(JobState state, List<RunnerRow> idle) {
         List<RunnerRow> others =

@@ -12,17 +12,19 @@ import io.ashlar.metadata.model.VolumeRow;
 import java.util.Optional;
 
 /**
- * Adjusts imported rows for a new metadata group. The old group may have kept running after the
- * rows were exported, so the ids and epochs that it may have allocated since then are skipped.
+ * Adjusts exported rows when they are imported into a new metadata group. The old group may have
+ * kept running after the export, so this advances the ids and epochs beyond any that the old group
+ * may have allocated since.
  *
- * @param seconds the time in seconds since 1970. Every epoch and publication number of the old
- *     group is below this value
+ * @param seconds the time of the import, in seconds since 1970. It is used as the new epoch and
+ *     publication number, because all those of the old group are smaller
  */
 public record NewBeginning(long seconds) {
 
     /**
-     * The number of ids to skip. Devices may hold data of volumes that these rows lack. That data
-     * must not be mistaken for a new volume, or be garbage-collected as if it had been deleted.
+     * The number of ids to skip. Devices may hold data of volumes that were created after the
+     * export. That data must not be mistaken for a new volume, or be garbage-collected as if it had
+     * been deleted.
      */
     private static final long ID_GAP = 1 << 20;
 

@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The leader's in-memory observations. None of them is replicated.
+ * What the leader has observed about servers and metadata peers. It is kept in memory and is not
+ * replicated.
  *
  * @param reports the last heartbeat report of each live server
  * @param cutOff live servers that are partitioned from most of the others; they get no new mirrors,
@@ -59,7 +60,10 @@ public record Observed(
         return new Observed(reports, cutOff, levels, making, nowMillis);
     }
 
-    /** For the checks that do not depend on the metadata peers. */
+    /**
+     * Returns these observations as a view without the list of metadata peers, for checks that do
+     * not need that list.
+     */
     LeaderView view() {
         return view(List.of());
     }

@@ -16,9 +16,10 @@ import org.jspecify.annotations.Nullable;
  * Tracks how long each server has been down and each device has been failed, according to this
  * metadata peer's tables. Not thread-safe.
  *
- * <p>Followers track this too, so a new leader continues the count without replicating it or
- * comparing clocks. A peer that restarted or lagged undercounts. A peer that was paused may miss a
- * recovery and overcount, which at worst causes an unnecessary copy.
+ * <p>Followers track these durations too, so a new leader already knows them, without replicating
+ * them or comparing clocks. A peer that restarted or lagged underestimates an outage. A peer that
+ * was paused may miss a recovery and overestimate one, which at worst causes a mirror to be rebuilt
+ * unnecessarily.
  */
 final class Outages {
 

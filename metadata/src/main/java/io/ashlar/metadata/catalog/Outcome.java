@@ -6,8 +6,8 @@ import io.ashlar.metadata.api.Answer;
 public sealed interface Outcome {
 
     /**
-     * The preconditions held, and the rows are written. Changes of in-sync sets have individual
-     * results in the answer.
+     * The preconditions held, and the rows are written. For a batch of in-sync set changes, the
+     * answer says which of the individual changes succeeded.
      */
     record Applied(Answer answer) implements Outcome {}
 

@@ -6,7 +6,10 @@ import io.ashlar.metadata.event.Event;
 /** The result of planning a command against the current tables. */
 public sealed interface Plan {
 
-    /** Nothing changes: the command is a repetition, has no effect, or is rejected. */
+    /**
+     * The command is answered without changing the tables, because it is a repetition, has no
+     * effect, or is rejected.
+     */
     record Answered(Answer answer) implements Plan {}
 
     /** The event must be appended to the log. Applying it yields the answer. */

@@ -15,8 +15,9 @@ import java.util.List;
 /**
  * Validates a command and turns it into an event, or into an answer if nothing changes.
  *
- * <p>It runs on the leader against the applied tables. The event's preconditions protect it from
- * other commands in flight. All policy decisions are made here, and none in {@link Applier}.
+ * <p>It runs on the leader and sees only the entries that are already applied. Another command in
+ * flight may invalidate the plan, so each event carries preconditions that are checked when it is
+ * applied. All policy decisions are made here, and none in {@link Applier}.
  */
 public final class Planner {
 

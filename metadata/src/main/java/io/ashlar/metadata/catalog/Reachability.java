@@ -20,9 +20,10 @@ import java.util.function.ToLongFunction;
  * in the leader's memory. Thread-safe.
  *
  * <p>A report shows that one server cannot reach another, but not which of them is at fault. A
- * server therefore counts as cut off only if it is disconnected from more than half of the others,
- * and the worst one is removed first. A server that reports all others as unreachable is then the
- * only one cut off.
+ * server therefore counts as cut off only if it is disconnected from more than half of the others.
+ * The server with the most broken connections is marked first, and the remaining servers are then
+ * evaluated without it. So if one server reports all others as unreachable, only that server is cut
+ * off.
  */
 public final class Reachability {
 
@@ -38,7 +39,7 @@ public final class Reachability {
         lastReports.clear();
     }
 
-    /** Records the report of a heartbeat. */
+    /** Records the report that a heartbeat carries. */
     public synchronized void heard(Query.Heartbeat heartbeat) {
         lastReports.put(heartbeat.server(), new LastReport(heartbeat.nonce(), heartbeat.report()));
     }
@@ -54,7 +55,10 @@ public final class Reachability {
         return reports;
     }
 
-    /** Removes the entries about servers that have expired or restarted since. */
+    /**
+     * Returns the report without the unreachable servers that have expired or restarted since it
+     * was sent.
+     */
     private static ServerReport current(TablesView tables, ServerReport report) {
         if (report.unreached().isEmpty()) {
             return report;

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 /** Answers queries from the tables. */
 public final class Reader {
 
-    /** The limit for one answer. */
+    /** The maximum number of cluster events in one answer. */
     private static final int MAX_CLUSTER_EVENTS = 1000;
 
     private Reader() {}
@@ -98,8 +98,8 @@ public final class Reader {
     }
 
     /**
-     * Divides the copy budget evenly among all live servers, because any of them may become a
-     * coordinator at any time.
+     * Divides the cluster-wide limit on resync traffic evenly among all live servers, because any
+     * of them may become a coordinator at any time.
      */
     private static long copyShare(TablesView tables) {
         long budget = tables.cluster().settings().copyBytesPerSecond();

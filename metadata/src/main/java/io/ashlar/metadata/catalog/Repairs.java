@@ -31,8 +31,9 @@ import java.util.function.Function;
  * longer than the grace period. It first adds a mirror, and removes the old one only when enough
  * others are in sync. It never removes a member of an in-sync set.
  *
- * <p>Every pass plans from the tables alone, not from earlier plans. A server that returns in time
- * therefore keeps its mirrors, and the surplus copy is removed.
+ * <p>Every pass plans from the current tables, and does not remember earlier plans. So if a server
+ * returns before its mirrors have been replaced, it keeps them, and the replacements are removed as
+ * surplus.
  *
  * <p>Only the leader plans, but every metadata peer tracks outages ({@link Outages}), because it
  * may become the leader. Not thread-safe.
@@ -42,11 +43,15 @@ public final class Repairs {
     /** Bounds the log entries that one pass proposes. */
     private static final int MAX_PLANS_PER_PASS = 64;
 
-    /** An extent has at most this multiple of its required mirrors, including lost ones. */
+    /**
+     * The most mirrors that an extent may have, including lost ones, as a multiple of the number
+     * that its policy requires.
+     */
     private static final int MAX_MIRROR_FACTOR = 2;
 
     /**
-     * Applies separately to unsettled extents, and to extents on devices that are being vacated.
+     * The most extents that one pass examines. The limit applies separately to the unsettled index,
+     * and to the extents on devices whose mirrors must move away.
      */
     private static final int MAX_EXTENTS_PER_PASS = 256;
 
@@ -66,7 +71,10 @@ public final class Repairs {
         nextOn.clear();
     }
 
-    /** Tracks outages on a follower. The time is as for {@link #due}. */
+    /**
+     * Tracks outages while this peer is a follower. The time is in nanoseconds of the same
+     * monotonic clock as for {@link #due}.
+     */
     public void watch(TablesView tables, long now) {
         outages.watch(tables, Set.of(), now);
     }
@@ -181,8 +189,8 @@ public final class Repairs {
         }
         retireSurplus(row, wanted, staying, retiring);
         List<MirrorId> kept = new ArrayList<>(row.mirrors());
-        // While in-sync mirrors are unreachable, an operator may need any other mirror, however
-        // stale (P6).
+        // Stale mirrors are dropped only while in-sync mirrors are reachable. Otherwise an operator
+        // may need any of them for an override (guarantee P6 in protocol.md).
         List<MirrorId> online =
                 row.current().stream().filter(m -> Availability.isOnline(tables, m)).toList();
         if (online.stream().filter(staying::contains).count() >= wanted) {
@@ -190,8 +198,9 @@ public final class Repairs {
         } else if (!online.isEmpty()
                 && staying.size() < wanted
                 && kept.size() >= MAX_MIRROR_FACTOR * wanted) {
-            // Replacements keep failing before they are in sync, so drop one to allow another. Keep
-            // the oldest longest: it may once have been in sync, and be the operator's only copy.
+            // The extent has reached its limit of mirrors, because replacements keep failing before
+            // they are in sync. Drop the newest to make room for another. The oldest is kept
+            // longest: it may once have been in sync, and be the operator's only copy.
             retiring.stream()
                     .filter(m -> !row.inSync().contains(m))
                     .max(Comparator.naturalOrder())
@@ -202,8 +211,8 @@ public final class Repairs {
                 staying.size() < wanted && kept.size() < MAX_MIRROR_FACTOR * wanted
                         ? place(tables, placement, staying, volume.extentSize(row.index()))
                         : Optional.empty();
-        // Retire nothing without a replacement: that would only stop the mirror from being
-        // resynced.
+        // If no replacement can be placed, retire no mirror. Retiring it would only stop it from
+        // being resynced.
         boolean unplaceable = staying.size() < wanted && addOn.isEmpty();
         List<MirrorId> next = unplaceable ? List.of() : retiring;
         boolean unchanged =

@@ -24,18 +24,22 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Runs snapshot schedules on the leader: starts due snapshots, deletes surplus ones, and times out
- * those that are never taken. Not thread-safe.
+ * Runs snapshot schedules on the leader. It starts snapshots that are due, deletes those beyond the
+ * number to keep, and abandons those that are not taken in time. Not thread-safe.
  *
  * <p>Due work is derived from the tables and the time, so a new leader continues where the previous
- * one stopped. Due times missed during an outage cause one snapshot.
+ * one stopped. If several due times are missed during an outage, only one snapshot is taken
+ * afterwards.
  */
 public final class Schedules {
 
     /** The time that coordinators have to take a scheduled snapshot. */
     private static final Duration SCHEDULED_TIMEOUT = Duration.ofMinutes(1);
 
-    /** The time for a manual snapshot. Its caller has given up long before this. */
+    /**
+     * The time that coordinators have to take a manual snapshot. The requester has given up long
+     * before this time is over.
+     */
     private static final Duration MANUAL_TIMEOUT = Duration.ofMinutes(10);
 
     /** The time for a device to reclaim a snapshot's space, and for its server to report that. */
@@ -102,7 +106,8 @@ public final class Schedules {
                     SnapshotRow row =
                             tables.snapshots().get(new SnapshotKey(volume, id)).orElseThrow();
                     found.add(id);
-                    // Count from when this leader first saw it, because wall clocks may be wrong.
+                    // Measure the timeout from when this leader first saw the snapshot, because
+                    // wall clocks may be wrong.
                     long since = planned.computeIfAbsent(id, _ -> nanos);
                     boolean manual = row.schedule() == 0;
                     boolean first = manual || inFlight.add(row.schedule());
@@ -119,7 +124,10 @@ public final class Schedules {
         return inFlight;
     }
 
-    /** A schedule deletes only the snapshots that it created. */
+    /**
+     * Returns the commands that delete a schedule's snapshots beyond the number to keep. Only
+     * snapshots that this schedule created are considered.
+     */
     private static List<Command> surplus(TablesView tables, ScheduleRow schedule) {
         List<Command> surplus = new ArrayList<>();
         for (VolumeId volume : schedule.volumes()) {

@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tracks the last heartbeat of each server process, in the leader's memory. Only changes of session
- * state are replicated, through the commands that {@link #due} returns. Thread-safe. Times are
- * nanoseconds of a monotonic clock.
+ * Tracks the last heartbeat of each server process, in the leader's memory. Heartbeats are not
+ * replicated. Only the expiry and the restoration of a session are, through the commands that
+ * {@link #due} returns. Thread-safe. Times are nanoseconds of a monotonic clock.
  */
 public final class Sessions {
 
@@ -23,15 +23,18 @@ public final class Sessions {
     private final Map<ServerId, Heard> heard = new HashMap<>();
 
     /**
-     * Creates a tracker in which every server starts with a full term.
+     * Creates a tracker in which every server's session timeout starts afresh.
      *
-     * @param term how long a session lasts without a heartbeat
+     * @param term the session timeout: how long a session lasts without a heartbeat
      */
     public Sessions(Duration term) {
         this.termNanos = term.toNanos();
     }
 
-    /** Discards all heartbeats after an election, so that every server gets a full term. */
+    /**
+     * Discards all heartbeats after an election, so that every server's session timeout starts
+     * afresh.
+     */
     public synchronized void restart() {
         heard.clear();
     }
@@ -41,7 +44,9 @@ public final class Sessions {
         heard.put(server, new Heard(nonce, now));
     }
 
-    /** Returns the live servers whose last heartbeat is more than a quarter of a term old. */
+    /**
+     * Returns the live servers whose last heartbeat is older than a quarter of the session timeout.
+     */
     public synchronized List<ServerRow> quiet(TablesView tables, long now) {
         return tables.servers().rows().stream()
                 .filter(row -> row.state() == ServerState.ALIVE)
@@ -49,7 +54,9 @@ public final class Sessions {
                 .toList();
     }
 
-    /** Whether all servers are alive, and no session can expire within half a term. */
+    /**
+     * Whether all servers are alive, and no session can expire within half of the session timeout.
+     */
     public synchronized boolean steady(TablesView tables, long now) {
         for (ServerRow row : tables.servers().rows()) {
             if (row.state() != ServerState.ALIVE
@@ -78,7 +85,8 @@ public final class Sessions {
         for (ServerRow row : tables.servers().rows()) {
             switch (row.state()) {
                 case ALIVE -> {
-                    // A process seen for the first time has its full term from now.
+                    // For a process that is seen for the first time, the session timeout starts
+                    // now.
                     if (now - lastHeard(row).orElseGet(() -> begin(row, now)) > termNanos) {
                         due.add(new Command.ExpireServer(row.id(), row.nonce()));
                     }

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Counts of extents and volumes that lack mirrors. They are computed from the indexes, so healthy
- * volumes are not read.
+ * Counts of the extents and volumes that have too few mirrors. They are computed from the indexes,
+ * so healthy volumes are not read.
  *
  * @param extents the number of extents with fewer reachable in-sync mirrors than required
  * @param moving the number of extents with a mirror that is being replaced or moved
@@ -42,7 +42,8 @@ public record Shortage(int extents, int moving, Set<VolumeId> degraded, Set<Volu
                             tables.extents().get(id).orElseThrow(),
                             missing);
                 });
-        // Every other extent has the required number of mirrors, all in sync.
+        // An extent that is not in the unsettled index has the required number of mirrors, all in
+        // sync.
         Map<VolumeExtent, Integer> gone = new HashMap<>();
         for (DeviceId device : missing) {
             tables.placed()

@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 
 /**
  * Exports the tables as a list of rows, and builds tables from such a list. The list may have been
- * edited by hand, so inconsistent rows are refused, and never repaired.
+ * edited by hand, so the import checks it. Inconsistent rows are refused rather than repaired.
  */
 public final class TableCopy {
 

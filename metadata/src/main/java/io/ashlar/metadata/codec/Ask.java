@@ -9,12 +9,15 @@ public sealed interface Ask {
     /** A query. */
     record Of(Query query) implements Ask {}
 
-    /** Asks for the linearizable answer to a command that the leader found to change nothing. */
+    /**
+     * Asks for the answer to a command that would change nothing. The leader does not log such a
+     * command, so the client obtains its answer with this linearizable read.
+     */
     record Decide(Command command) implements Ask {}
 
     /** Asks for a peer's feature level. Followers answer it too. */
     record Abilities() implements Ask {}
 
-    /** Finds the leader: only the leader answers it. */
+    /** A request with which a client finds the leader, because no other peer answers it. */
     record Locate() implements Ask {}
 }

@@ -11,9 +11,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Encodes and decodes batches: several commands or queries in one call, their events in one log
- * entry, and their replies. A single command or event keeps its unbatched encoding, which every
- * version reads. Decoding errors are the same as for a single message.
+ * Encodes and decodes batches: several commands or queries in one call, several events in one log
+ * entry, and the replies to a batch. A single command or event is encoded without the batch
+ * wrapper, so that every version can read it. A batch that cannot be decoded causes the same errors
+ * as a single message.
  */
 public final class BatchCodec {
     private BatchCodec() {}
@@ -56,7 +57,9 @@ public final class BatchCodec {
                 p -> each(p, p.getBatchList(), EventCodec::decodeStamped));
     }
 
-    /** Encodes the replies to a prefix of a batch of commands. */
+    /**
+     * Encodes the replies to the first commands of a batch; the remaining commands get no reply.
+     */
     public static byte[] ofReplies(List<Reply> replies) {
         return Requests.Reply.newBuilder()
                 .addAllBatch(replies.stream().map(ReplyCodec::encode).toList())
@@ -65,9 +68,9 @@ public final class BatchCodec {
     }
 
     /**
-     * Decodes the replies to a prefix of a batch of commands. There is at least one. An unbatched
-     * reply to a batch was cached by the peer from an earlier attempt. It does not identify its
-     * command, so all commands are planned again.
+     * Decodes the replies to the first commands of a batch. There is at least one. If the peer sent
+     * a single, unbatched reply to a batch, that reply was cached from an earlier attempt. It does
+     * not say which command it belongs to, so all commands must be planned again.
      */
     public static List<Reply> replies(ByteBuffer bytes, int commands) {
         return Parsing.parse(
@@ -100,7 +103,7 @@ public final class BatchCodec {
                                 .toList());
     }
 
-    /** Decodes the replies to a prefix of a batch of queries. There is at least one. */
+    /** Decodes the replies to the first queries of a batch. There is at least one. */
     public static List<Reply> answers(ByteBuffer bytes) {
         return replies(bytes, 1);
     }

@@ -10,7 +10,7 @@ import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.proto.Rows;
 import java.util.List;
 
-/** Encodes and decodes the values that detect rolled-back devices and mirrors. */
+/** Encodes and decodes the values that are used to detect rolled-back devices and mirrors. */
 final class RollbackCodec {
     private RollbackCodec() {}
 

@@ -1,7 +1,7 @@
 /**
  * Converts between this module's records and their protobuf form, which the log, the tables and the
- * network use. Bytes that any earlier version wrote stay readable. A kind of message that only a
- * later version knows is refused, never skipped.
+ * network use. Bytes that any earlier version wrote stay readable. A message of a kind that only a
+ * later version knows causes an error, and is never silently skipped.
  */
 @NullMarked
 package io.ashlar.metadata.codec;

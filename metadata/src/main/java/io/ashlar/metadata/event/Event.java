@@ -35,12 +35,12 @@ import java.util.OptionalLong;
 import java.util.UUID;
 
 /**
- * A change to the mapping tables, planned from one command and replicated through the Raft log. A
- * log entry holds one event, or several that are applied in order.
+ * A change to the mapping tables. The leader derives it from one command, and replicates it through
+ * the Raft log. A log entry holds one event, or several that are applied in order.
  *
  * <p>Each event carries preconditions. If one no longer holds, the event changes nothing and the
- * command is planned again. {@link Stamped#renumbered} satisfies the precondition on the id
- * counters by assigning new ids.
+ * command is planned again. An event that allocates ids normally requires the id counters to be
+ * unchanged. If it is marked as {@link Stamped#renumbered}, it gets the next free ids instead.
  */
 public sealed interface Event {
 
@@ -51,8 +51,9 @@ public sealed interface Event {
 
     /**
      * Returns the feature level that introduced this kind of event. A metadata peer halts on an
-     * event above its own level, so the leader writes none until all peers have reported support. A
-     * kind that can only follow such an event needs no level of its own.
+     * event above its own level, so the leader writes such an event only after all peers have
+     * reported that they support it. A kind of event needs no level of its own if it can only occur
+     * after an event that already requires that level.
      */
     default int level() {
         return 1;
@@ -71,9 +72,9 @@ public sealed interface Event {
     /**
      * A server process registered, and its session started.
      *
-     * @param previousNonce the nonce that the server's row must have; empty if the row must not
-     *     exist
-     * @param server the new row, whose identity must match that of the previous row
+     * @param previousNonce the nonce (random process id) that the server's existing row must have;
+     *     empty if the server must have no row yet
+     * @param server the new row, whose {@code identity} field must match that of the existing row
      * @param devices all devices of the server, in their new state
      */
     record ServerRegistered(OptionalLong previousNonce, ServerRow server, List<DeviceRow> devices)
@@ -89,8 +90,8 @@ public sealed interface Event {
     record DeviceReported(ServerId server, DeviceId device, DeviceState state) implements Event {}
 
     /**
-     * A server's session expired. Only the server's row changes (H3). Precondition: the server is
-     * alive with that nonce.
+     * A server's session expired. Only the server's row changes (hazard H3 in protocol.md).
+     * Precondition: the server is alive with that nonce.
      */
     record ServerExpired(ServerId server, long nonce) implements Event {}
 
@@ -105,7 +106,8 @@ public sealed interface Event {
      *
      * @param request the caller's idempotency key, which must be unused
      * @param expected the required value of the id counters, from which the new ids were allocated
-     * @param volume its name must be free; a clone's parent snapshot must be taken and not deleted
+     * @param volume the new row. Its name must be unused, and if it is a clone, its parent snapshot
+     *     must be taken and not deleted
      */
     record VolumeCreated(
             UUID request,
@@ -164,7 +166,8 @@ public sealed interface Event {
     }
 
     /**
-     * The nodes that may use a volume changed. Its coordinator must start a new epoch.
+     * The list of nodes that may use a volume changed. The volume's coordinator must start a new
+     * epoch.
      *
      * @param next the new list; its change count must be one more than that of the stored list
      */
@@ -177,10 +180,10 @@ public sealed interface Event {
     }
 
     /**
-     * A volume's policy changed. Its coordinator must start a new epoch, unless only the wrapping
-     * of the key changed.
+     * A volume's policy changed. Its coordinator must start a new epoch, unless the only change is
+     * the master key that wraps the volume's key.
      *
-     * @param expected the policy that the volume must have
+     * @param expected the policy that the volume must currently have
      */
     record VolumeConfigured(VolumeId volume, VolumePolicy expected, VolumePolicy next)
             implements Event {
@@ -195,7 +198,8 @@ public sealed interface Event {
      * A volume was deleted.
      *
      * @param expected the lease that the volume must have, so that a concurrent grant is detected
-     * @param snapshots whether it may have snapshots, which are deleted with it
+     * @param snapshots whether the volume's snapshots are deleted with it; if false, it must have
+     *     none
      */
     record VolumeDeleted(VolumeId volume, Lease expected, boolean snapshots) implements Event {}
 
@@ -226,8 +230,9 @@ public sealed interface Event {
     }
 
     /**
-     * A snapshot is durable on every required mirror. Precondition: it is planned. A snapshot in a
-     * group must also be in the stage HOLDING, and counts as taken only with the last of its group.
+     * A snapshot is durable on every required mirror. Precondition: the snapshot is planned. A
+     * snapshot in a group must also be in the stage {@code HOLDING}, and counts as taken only when
+     * this event has been applied for the whole group.
      *
      * @param epoch the epoch that the volume's lease must have
      * @param cuts the snapshot point in each extent
@@ -259,7 +264,8 @@ public sealed interface Event {
      * A snapshot in a group reached a new stage.
      *
      * @param epoch the epoch that the volume's lease must have
-     * @param stage READY, or HOLDING if the snapshot became READY in the same epoch
+     * @param stage the new stage, {@code READY} or {@code HOLDING}. The latter requires that the
+     *     snapshot became {@code READY} in the same epoch
      */
     record SnapshotAdvanced(
             VolumeId volume, SnapshotId snapshot, long epoch, SnapshotGroup.Stage stage)
@@ -269,8 +275,8 @@ public sealed interface Event {
     record SnapshotGivenUp(VolumeId volume, SnapshotId snapshot, String reason) implements Event {}
 
     /**
-     * A snapshot was deleted. If it was not taken yet, so were the others in its group.
-     * Precondition: it exists.
+     * A snapshot was deleted. If it was not taken yet, the other snapshots of its group were
+     * deleted too. Precondition: the snapshot exists.
      */
     record SnapshotDeleted(VolumeId volume, SnapshotId snapshot) implements Event {}
 
@@ -324,19 +330,19 @@ public sealed interface Event {
     record ScheduleFailed(long schedule, long moment, String reason) implements Event {}
 
     /**
-     * A snapshot that a schedule created was deleted. Precondition: it exists.
+     * A snapshot that a schedule created was deleted. Precondition: the snapshot exists.
      *
-     * @param device the nearly full device that caused the deletion; empty if the schedule had too
-     *     many snapshots
+     * @param device the nearly full device on which the deletion frees space; empty if the snapshot
+     *     was deleted because the schedule had too many
      */
     record SnapshotExpired(VolumeId volume, SnapshotId snapshot, String device) implements Event {}
 
     /**
-     * A job was created or changed. An existing job keeps its state.
+     * A backup job was created or changed. An existing job keeps the state of its runs.
      *
      * @param expected for a new job, the required value of the id counters
-     * @param job the new row; its volumes must not be deleted, or have another job for the same
-     *     store
+     * @param job the new row; its volumes must not be deleted, and must not have another job for
+     *     the same backup store
      */
     record JobSet(Counters expected, JobRow job) implements Event {
         @Override
@@ -353,14 +359,15 @@ public sealed interface Event {
     /** A job was removed, with its snapshots. Precondition: it exists. */
     record JobRemoved(long job) implements Event {}
 
-    /** A job's next run is due at once. Precondition: it has that epoch. */
+    /** A backup job was asked to run at once. Precondition: the job's epoch is {@code epoch}. */
     record JobRequested(long job, long epoch) implements Event {}
 
     /**
-     * A job was assigned to a runner in the epoch after {@code epoch}. Precondition: both are idle.
+     * A run of a backup job started: the job was assigned to a runner, and its epoch was
+     * incremented. Precondition: the runner is idle, and the job is idle in {@code epoch}.
      *
      * @param expected the required value of the id counters, from which the new ids were allocated
-     * @param snapshots one for each of the job's volumes
+     * @param snapshots the snapshots to back up, one for each of the job's volumes
      */
     record JobStarted(
             long job,
@@ -382,21 +389,22 @@ public sealed interface Event {
     }
 
     /**
-     * The attempt after {@code epoch} failed, because no snapshots could be planned. Precondition:
-     * the job is idle in that epoch.
+     * A run of a backup job could not start, because its snapshots could not be planned. This
+     * counts as a failed attempt. Precondition: the job is idle in {@code epoch}.
      */
     record JobNotStarted(long job, long epoch, long atMillis, String reason) implements Event {}
 
     /**
-     * A run ended, and its snapshots were deleted. Precondition: the job is running in that epoch.
+     * A run of a backup job ended, and its temporary snapshots were deleted. Precondition: the job
+     * is running in {@code epoch}.
      */
     record JobEnded(long job, long epoch, boolean complete, String failure) implements Event {}
 
     /**
      * A backup was stored. Precondition: the volume exists.
      *
-     * @param job 0 for a manual backup. Otherwise the job must be running in {@code epoch}, and its
-     *     snapshot of the volume is deleted
+     * @param job the id of the job that made the backup; 0 for a manual backup. The job must be
+     *     running in {@code epoch}, and its temporary snapshot of the volume is deleted
      */
     record BackupRecorded(BackupRow backup, long job, long epoch) implements Event {
         @Override
@@ -414,9 +422,9 @@ public sealed interface Event {
     }
 
     /**
-     * A runner's session ended. Precondition: it had one.
+     * A backup runner's session ended. Precondition: the runner had a session.
      *
-     * @param failure the error message for its run, if it had one
+     * @param failure the error message to record for the job that the runner was running, if any
      */
     record RunnerRemoved(long runner, String failure) implements Event {}
 
@@ -432,7 +440,8 @@ public sealed interface Event {
      * A volume's lease was granted in the epoch after {@code previousEpoch}.
      *
      * @param previousEpoch the epoch that the lease must have, so that no epoch is granted twice
-     * @param holder must be the registered process of its server
+     * @param holder the new lease holder, which must be the currently registered process of its
+     *     server
      * @param basis the reason why the lease was available, which must still hold
      */
     record LeaseGranted(VolumeId volume, long previousEpoch, Holder holder, LeaseBasis basis)
@@ -452,8 +461,9 @@ public sealed interface Event {
 
     /**
      * The flushed positions of extents advanced. The log encodes this as a {@link MembersChanged}
-     * without changes, so a metadata peer of an earlier version ignores it. That is safe: no
-     * precondition reads a flushed position, and a lower one only detects fewer rollbacks.
+     * without changes, so a metadata peer of an earlier version ignores it. Ignoring it is safe,
+     * because no precondition depends on a flushed position. An outdated position only means that
+     * some rolled-back mirrors go undetected.
      */
     record FlushesRecorded(List<ExtentFlush> flushes) implements Event {
         /** Copies the list. */
@@ -463,9 +473,10 @@ public sealed interface Event {
     }
 
     /**
-     * In-sync mirrors on a device were rolled back to an older state. Each is marked only if its
-     * in-sync set still has the given version. Its volume's lease is freed and its epoch
-     * incremented, so that a takeover already in progress cannot activate the mirror.
+     * In-sync mirrors on a device were rolled back to an older state. Each mirror is marked as
+     * rolled back only if its in-sync set still has the given version. The lease of its volume is
+     * then freed and the lease epoch incremented, so that a takeover already in progress cannot put
+     * the mirror back into service.
      */
     record MirrorsRolledBack(DeviceId device, List<InSyncMirror> mirrors) implements Event {
         /** Copies the list. */
@@ -480,10 +491,11 @@ public sealed interface Event {
     }
 
     /**
-     * An extent's mirrors changed: one was added, or some started retiring or were removed. The
-     * in-sync set and its version never change here.
+     * The list of an extent's mirrors changed: a mirror was added, or mirrors were marked for
+     * removal or were removed. This event never changes the in-sync set or its version.
      *
-     * @param planVersion the plan version that the row must have; it is then incremented
+     * @param planVersion the version that the list of mirrors must currently have; it is then
+     *     incremented
      * @param mirrors the new list of mirrors, which must contain all in-sync mirrors
      * @param retiring the mirrors to remove once enough others are in sync
      * @param expected if a mirror is added, the required value of the id counters
@@ -512,12 +524,14 @@ public sealed interface Event {
     }
 
     /**
-     * An operator replaced an extent's in-sync set (P6, protocol.md, "Overrides"). The lease is
-     * freed and its epoch incremented, which fences the previous lease holder.
+     * An operator replaced an extent's in-sync set (guarantee P6; protocol.md, "Overrides"). The
+     * lease is freed and its epoch incremented, which fences the previous lease holder.
      *
-     * @param expected the lease that the volume must have; the record has the next epoch
-     * @param made the override. The in-sync set must still have its version, the kept mirrors must
-     *     belong to the extent, and no abandoned mirror may be reachable
+     * @param expected the lease that the volume must currently have; {@code made} has the epoch
+     *     that follows it
+     * @param made the record of the override. The in-sync set must still have the version in this
+     *     record, the kept mirrors must belong to the extent, and no abandoned mirror may be
+     *     reachable
      */
     record Overridden(VolumeId volume, ExtentId extent, Lease expected, OverrideRecord made)
             implements Event {}
@@ -526,8 +540,8 @@ public sealed interface Event {
     record ServerDraining(ServerId server, boolean draining) implements Event {}
 
     /**
-     * A server was removed, which frees its leases and its name. Precondition: it is expired with
-     * that nonce, and its devices have no mirrors.
+     * A server was removed, which frees its leases and its name. Precondition: the server's row has
+     * this nonce, its session has expired, and its devices have no mirrors.
      */
     record ServerRemoved(ServerId server, long nonce) implements Event {
 

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * A change of one extent's in-sync set (protocol.md, "Coordinator to metadata group"). It is
  * applied only if the volume's lease epoch and the set's version match. That rejects a delayed
- * proposal from a replaced coordinator (H2).
+ * proposal from a replaced coordinator (hazard H2 in protocol.md).
  */
 public sealed interface MemberEvent {
 
@@ -21,11 +21,13 @@ public sealed interface MemberEvent {
     long setVersion();
 
     /**
-     * A takeover activated a new epoch with a subset of the in-sync set.
+     * A new coordinator completed its takeover of an extent, and started a new epoch with a subset
+     * of the in-sync set.
      *
-     * @param keep a non-empty subset of the in-sync set, without duplicates
+     * @param keep the mirrors that stay in sync: a non-empty subset of the in-sync set, without
+     *     duplicates
      * @param firstSeq the first sequence number of the epoch
-     * @param lossy whether unflushed writes may have been lost (P5)
+     * @param lossy whether unflushed writes may have been lost (guarantee P5 in protocol.md)
      */
     record Activated(
             ExtentId extent,
@@ -51,8 +53,9 @@ public sealed interface MemberEvent {
             implements MemberEvent {}
 
     /**
-     * Clients were told about this number of lossy activations. It must exceed the previous value,
-     * and must not exceed the actual number.
+     * Clients were told about lost writes. {@code losses} is the number of lossy activations
+     * (takeovers that may have lost writes) that they now know about. It must exceed the previously
+     * recorded number, and must not exceed the number of lossy activations of the extent.
      */
     record LossTold(ExtentId extent, long epoch, long setVersion, long losses)
             implements MemberEvent {}

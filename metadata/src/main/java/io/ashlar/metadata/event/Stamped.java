@@ -3,10 +3,10 @@ package io.ashlar.metadata.event;
 /**
  * An event with the additional fields that the log stores.
  *
- * @param atMillis the leader's clock when it proposed the event, in ms since 1970, so that applying
- *     it reads no clock; 0 until all metadata peers support timestamps
- * @param renumbered whether new objects get the ids that are next when the event is applied;
- *     otherwise the id counters must be unchanged since planning
+ * @param atMillis the leader's clock when it proposed the event, in ms since 1970. It is stored so
+ *     that applying the event needs no clock, and is 0 until all metadata peers support timestamps
+ * @param renumbered whether new objects get the next free ids at the time when the event is
+ *     applied; if false, the id counters must be unchanged since planning
  */
 public record Stamped(Event event, long atMillis, boolean renumbered) {
 
@@ -25,12 +25,13 @@ public record Stamped(Event event, long atMillis, boolean renumbered) {
     }
 
     /**
-     * Stamps an event for the log. An event above level 1 that allocates ids is marked as
-     * renumbered even without concurrency. An earlier version may know its kind but not all its
-     * fields, and must halt instead of applying it partially.
+     * Prepares an event for the log. An event that allocates ids is marked as renumbered if other
+     * such events are in flight. It is also marked if its feature level is above 1. The mark then
+     * halts an earlier version, which might otherwise recognize the kind of event but not all its
+     * fields, and apply it partially.
      *
      * @param late whether other events that allocate ids are in flight
-     * @param known whether all metadata peers support renumbered events
+     * @param known whether all metadata peers support renumbered events; if not, no event is marked
      */
     public static Stamped proposed(Event event, long atMillis, boolean late, boolean known) {
         boolean says = event.level() > 1 && event.numberedFrom().isPresent();

@@ -3,8 +3,10 @@ package io.ashlar.metadata.model;
 /**
  * The settings of a backup job. They contain no secret, because the tables can be exported as text.
  *
- * @param store a directory on the runners, or a bucket
- * @param keyFile the path of the store's key on the runners; empty if the store is not encrypted
+ * @param store the location of the backup store: a bucket, or a directory on the machines that run
+ *     the job
+ * @param keyFile the path of the store's encryption key on the machines that run the job; empty if
+ *     the store is not encrypted
  * @param keep the retention policy, applied after a successful run
  */
 public record BackupTask(String store, String keyFile, Keep keep) {

@@ -7,12 +7,13 @@ import java.util.Optional;
 /**
  * The single row of the cluster table.
  *
- * @param id empty until the first leader has formed the cluster
+ * @param id the cluster's id; empty until the first leader has formed the cluster
  * @param next the next ids to allocate
  * @param settings the cluster-wide settings
  * @param snapshotsEnded the number of snapshots removed so far; an increase makes servers check
  *     which snapshots to delete
- * @param spared id ranges that this metadata group never allocates
+ * @param spared the id ranges that were skipped when the tables were imported, and that this
+ *     metadata group never allocates
  */
 public record ClusterRow(
         Optional<ClusterId> id,

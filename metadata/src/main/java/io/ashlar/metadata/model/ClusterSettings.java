@@ -15,7 +15,10 @@ public record ClusterSettings(long copyBytesPerSecond, Duration repairAfter) {
     /** The settings of a new cluster. */
     public static final ClusterSettings DEFAULT = new ClusterSettings(0, Duration.ofMinutes(10));
 
-    /** The lowest copy budget, in bytes per second. A slower resync would not finish. */
+    /**
+     * The lowest permitted limit on resync traffic, in bytes per second. A slower resync would not
+     * finish.
+     */
     public static final long LEAST_COPY_RATE = 1 << 20;
 
     /** Checks the bounds. */

@@ -4,9 +4,10 @@ package io.ashlar.metadata.model;
  * The next ids to allocate. The counters only increase, so an id is never reused, and leftover data
  * of a deleted volume is never mistaken for part of another volume.
  *
- * @param nextVolume at least 1; also supplies the ids of snapshots, schedules and jobs
- * @param nextExtent at least 1
- * @param nextMirror at least 1
+ * @param nextVolume the next volume id, at least 1; snapshots, schedules and jobs also take their
+ *     ids from this counter
+ * @param nextExtent the next extent id, at least 1
+ * @param nextMirror the next mirror id, at least 1
  */
 public record Counters(long nextVolume, long nextExtent, long nextMirror) {
 

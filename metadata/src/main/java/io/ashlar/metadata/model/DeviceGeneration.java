@@ -1,11 +1,14 @@
 package io.ashlar.metadata.model;
 
 /**
- * Identifies one start of a server with a device. Both the device and the tables store it, so an
- * image of the device from before that start is detected (protocol.md, "Rolled-back servers").
+ * A version stamp on a device that changes each time its server starts. Both the device and the
+ * mapping tables store it. A device that was restored from an image made before the last start has
+ * an older stamp than the tables, and is detected by that (protocol.md, "Rolled-back servers").
  *
- * @param number increases with every start; 0 for a device that only earlier versions have opened
- * @param token a random value, so that two copies of a device never have the same generation
+ * @param number a counter that increases with every start; 0 for a device that only earlier
+ *     versions have opened
+ * @param token a random value, so that two copies of a device that start separately never have the
+ *     same generation
  */
 public record DeviceGeneration(long number, long token) {
     /** The generation of a device that only earlier versions have opened. */

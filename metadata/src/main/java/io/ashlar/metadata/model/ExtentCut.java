@@ -7,6 +7,7 @@ import io.ashlar.common.id.ExtentId;
  * changes before this position.
  *
  * @param epoch the epoch in which the snapshot was taken
- * @param seq the sequence number assigned to the snapshot; it uses one, as a write does
+ * @param seq the sequence number of the snapshot itself, which consumes a sequence number just as a
+ *     write does
  */
 public record ExtentCut(ExtentId extent, long epoch, long seq) {}

@@ -5,7 +5,8 @@ import io.ashlar.common.id.ExtentId;
 /**
  * A coordinator's report that a flush of an extent has completed on all in-sync mirrors.
  *
- * @param leaseEpoch the epoch in which it completed; a later override invalidates the report
+ * @param leaseEpoch the epoch in which the flush completed; the report is ignored if an operator
+ *     has overridden the in-sync set since
  */
 public record ExtentFlush(ExtentId extent, long leaseEpoch, FlushedPosition position) {
 

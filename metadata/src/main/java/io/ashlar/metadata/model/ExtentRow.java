@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A row of the mirrors table, which maps an extent to its mirrors.
+ * A row of the mirrors table, which maps an extent to its mirrors. An activation is the last step
+ * of a coordinator's takeover, which starts a new epoch for the extent. It is called lossy if
+ * writes may have been lost.
  *
  * @param id the key
  * @param volume the volume that the extent belongs to
@@ -16,19 +18,24 @@ import java.util.stream.Stream;
  * @param mirrors the logical ids of all its mirrors, in placement order
  * @param inSync the mirrors that have every acknowledged write; a non-empty subset of {@code
  *     mirrors}
- * @param setVersion counts the changes of {@code inSync}, for compare-and-set
- * @param history the first sequence number of each epoch, strictly increasing in both fields; empty
- *     before the first activation, and at most {@link #MOST_EPOCHS} entries
- * @param lossyActivations how often the extent was activated after all in-sync mirrors lost power
- *     (P5), or after an override (P6); a rebuild of the tables counts as one
- * @param lossesTold how many of those activations were reported to clients
- * @param retiring mirrors to remove once enough others are in sync
- * @param planVersion counts the changes of {@code mirrors} and {@code retiring}
+ * @param setVersion the number of changes of {@code inSync}, for compare-and-set
+ * @param history the first sequence number of each epoch. Epochs and sequence numbers both increase
+ *     strictly. The list is empty before the first activation, and has at most {@link #MOST_EPOCHS}
+ *     entries
+ * @param lossyActivations the number of activations after all in-sync mirrors lost power (guarantee
+ *     P5 in protocol.md), or after an operator's override (guarantee P6); a rebuild of the tables
+ *     also counts as one
+ * @param lossesTold the number of lossy activations that were reported to clients
+ * @param retiring the mirrors to remove once enough others are in sync
+ * @param planVersion the number of changes of {@code mirrors} and {@code retiring}, for
+ *     compare-and-set
  * @param overrides the newest {@link #MOST_OVERRIDES} operator overrides, oldest first
- * @param flushed a position that all in-sync mirrors have flushed; it lags by seconds
- * @param rolledBack in-sync mirrors that were rolled back to an older state. They serve no
+ * @param flushed a position that all in-sync mirrors have flushed; it is a few seconds behind their
+ *     actual position
+ * @param rolledBack the in-sync mirrors that were rolled back to an older state. They serve no
  *     requests, and the next takeover removes them from the set
- * @param losses the positions of the lossy activations; valid only if {@link #lossesRecorded}
+ * @param losses the positions of the lossy activations; valid only if {@link #lossesRecorded} is
+ *     true
  */
 public record ExtentRow(
         ExtentId id,
@@ -154,8 +161,8 @@ public record ExtentRow(
     }
 
     /**
-     * Whether an override is pending: no epoch has been activated since. That activation counts as
-     * lossy.
+     * Whether an operator's override is pending, because no coordinator has activated the extent
+     * since. The next activation then counts as lossy.
      */
     public boolean overridden() {
         return !overrides.isEmpty()

@@ -1,12 +1,13 @@
 package io.ashlar.metadata.model;
 
 /**
- * A position up to which an extent is known to be flushed. Every in-sync mirror has reached it on
- * stable storage, so a mirror that ends before it was rolled back (protocol.md, "Rolled-back
- * servers").
+ * A position (epoch and sequence number) up to which an extent is known to be flushed. Every
+ * in-sync mirror has reached it on stable storage. So if the data of an in-sync mirror ends before
+ * this position, that mirror was rolled back (protocol.md, "Rolled-back servers").
  *
- * @param epoch the flushed changes were written in this epoch or a later one; 0 if unknown
- * @param seq every change up to this sequence number is flushed; 0 if no flush is recorded
+ * @param epoch a lower bound on the epoch in which the change at {@code seq} was written; 0 if
+ *     unknown
+ * @param seq the sequence number up to which every change is flushed; 0 if no flush is recorded
  */
 public record FlushedPosition(long epoch, long seq) {
     /** No flush is recorded. */

@@ -5,12 +5,13 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A row of the jobs table. A job is periodic work that runners do on snapshots of volumes.
+ * A row of the jobs table. A job periodically backs up snapshots of volumes. Each run is executed
+ * by a separate process, called a runner.
  *
- * @param id the key; the job's snapshots have it as their {@code schedule}
+ * @param id the key, which the job's snapshots store in their {@code schedule} field
  * @param volumes the volumes to snapshot at the same instant, in the order in which they were given
- * @param recurrence when runs are due
- * @param task the work of each run
+ * @param recurrence the times at which runs are due
+ * @param task the backup settings for each run
  * @param state the state of the current or last run
  */
 public record JobRow(
@@ -28,8 +29,9 @@ public record JobRow(
     }
 
     /**
-     * Whether two periods and a minute have passed since the snapshots of the last successful run,
-     * or since the job was created.
+     * Whether the job is overdue: two periods and a minute have passed since its last successful
+     * run took its snapshots. For a job that has never succeeded, the time counts from its
+     * creation.
      *
      * @param now the time in ms since 1970
      */

@@ -1,17 +1,19 @@
 package io.ashlar.metadata.model;
 
 /**
- * The state of a job's current or last run. Times are in ms since 1970, on the leader's clock.
+ * The state of a backup job's current or last run. Times are in ms since 1970, on the leader's
+ * clock.
  *
- * @param epoch counts attempts; a runner's commands apply only while it is unchanged
- * @param runner the id of the runner that has the job now; 0 between runs
+ * @param epoch a number that increases with each attempt to run the job; a runner's commands are
+ *     accepted only if they carry the current value
+ * @param runner the id of the runner process that is running the job now; 0 between runs
  * @param runnerName the name of the runner of the current or last run
  * @param requested whether the next run starts without waiting for its due time or a retry delay
  * @param createdMillis when the job was created
- * @param startedMillis when the current or last run started; 0 before the first
- * @param succeededMillis when the last successful run started; 0 before the first
- * @param failures the number of failed attempts since then; the job is retried while this is above
- *     0
+ * @param startedMillis when the current or last run started; 0 if the job has never run
+ * @param succeededMillis when the last successful run started; 0 if no run has succeeded
+ * @param failures the number of failed attempts since the last successful run; the job is retried
+ *     while this is above 0
  * @param failure the error message of the last finished run; empty if it had no error
  */
 public record JobState(
@@ -83,8 +85,8 @@ public record JobState(
     /**
      * Returns the state after a run that stored all its backups.
      *
-     * @param warning the message of an error after that, such as a failed prune; empty if there was
-     *     none
+     * @param warning the message of an error that occurred after the backups were stored, such as a
+     *     failed prune; empty if there was none
      */
     public JobState succeed(String warning) {
         return new JobState(

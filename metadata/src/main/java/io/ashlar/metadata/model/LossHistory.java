@@ -4,15 +4,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The positions at which an extent's lossy activations began. The epoch history has them too, but
- * merges old epochs whether or not they lost data. A position may have been lost only if an entry
- * here has a later epoch and begins at or before its sequence number.
+ * Records where in an extent's history writes may have been lost. Each entry is the epoch and first
+ * sequence number of a lossy activation, which is a takeover after a power loss on all in-sync
+ * mirrors or after an override. A write may have been lost only if some entry has a later epoch
+ * than the write, and a first sequence number at or below the write's. The extent's epoch history
+ * cannot answer this, because it merges old epochs whether or not they lost data.
  *
  * <p>A metadata peer of an earlier version drops this list when it writes the row. The list is
  * therefore complete only while {@code count} equals the row's {@link ExtentRow#lossyActivations}.
  *
  * @param count the number of lossy activations that the list covers
- * @param starts strictly increasing in both fields; at most {@link #MOST} entries
+ * @param starts the entries, at most {@link #MOST}; their epochs and sequence numbers both increase
+ *     strictly
  */
 public record LossHistory(long count, List<EpochStart> starts) {
 

@@ -38,27 +38,27 @@ public enum NewsKind {
      * and the reason).
      */
     OVERRIDDEN,
-    /** Field: server. */
+    /** A server registered for the first time. Field: server. */
     SERVER_JOINED,
     /** A new process registered before the previous session expired. Field: server. */
     SERVER_RESTARTED,
-    /** Field: server. */
+    /** A server's session expired. Field: server. */
     SERVER_GONE,
-    /** Field: server. */
+    /** A server whose session had expired is alive again. Field: server. */
     SERVER_RETURNED,
-    /** Field: server. */
+    /** A server started draining. Field: server. */
     SERVER_DRAINING,
-    /** Field: server. */
+    /** A server stopped draining. Field: server. */
     SERVER_UNDRAINED,
-    /** Field: server. */
+    /** A server was removed from the cluster. Field: server. */
     SERVER_REMOVED,
-    /** Fields: server, other (the device's path). */
+    /** A device was added. Fields: server, other (the device's path). */
     DEVICE_ADDED,
-    /** Fields: server, other (the device's path). */
+    /** A device failed. Fields: server, other (the device's path). */
     DEVICE_FAILED,
-    /** Fields: server, other (the device's path). */
+    /** A failed device is online again. Fields: server, other (the device's path). */
     DEVICE_RETURNED,
-    /** Fields: server, other (the device's path). */
+    /** A device was removed. Fields: server, other (the device's path). */
     DEVICE_REMOVED,
     /** The cluster's settings changed. No fields. */
     SETTINGS_CHANGED,
@@ -70,23 +70,23 @@ public enum NewsKind {
      */
     DEVICE_ROLLED_BACK,
     /**
-     * A backup job was created or changed. Fields: volume (its first), count (of its volumes),
-     * other (its period), text (its store).
+     * A backup job was created or changed. Fields: volume (its first volume), count (its number of
+     * volumes), other (its period), text (its store).
      */
     BACKUP_SCHEDULED,
     /**
-     * A backup job was removed. Fields: volume (its first), count (of its volumes), text (its
-     * store).
+     * A backup job was removed. Fields: volume (its first volume), count (its number of volumes),
+     * text (its store).
      */
     BACKUP_UNSCHEDULED,
     /**
-     * A backup job failed. Fields: volume (its first), count (of its volumes), other (the runner),
-     * text (the error).
+     * A backup job failed. Fields: volume (its first volume), count (its number of volumes), other
+     * (the runner), text (the error).
      */
     BACKUP_FAILED,
     /**
-     * A backup job succeeded after a failure. Fields: volume (its first), count (of its volumes),
-     * other (the runner), text (its store).
+     * A backup job succeeded after a failure. Fields: volume (its first volume), count (its number
+     * of volumes), other (the runner), text (its store).
      */
     BACKUP_RECOVERED
 }

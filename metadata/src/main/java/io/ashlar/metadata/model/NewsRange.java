@@ -1,7 +1,7 @@
 package io.ashlar.metadata.model;
 
 /**
- * The range of cluster events that the news table contains.
+ * The range of cluster events that are currently stored in the table "news".
  *
  * @param first the number of the oldest event; equal to {@code next} if the table is empty
  * @param next the number of the next event to be written

@@ -1,12 +1,13 @@
 package io.ashlar.metadata.model;
 
 /**
- * A cluster event, as {@code ashlar events} shows it: a row of the news table. It holds fields
- * instead of a formatted message, because metadata peers of different versions must write identical
- * rows. Fields that its kind does not use are empty or 0.
+ * A cluster event, as {@code ashlar events} shows it, stored as a row of the table "news". It holds
+ * fields instead of a formatted message, because metadata peers of different versions must write
+ * identical rows. {@code NewsKind} lists the fields that each kind of event uses; the others are
+ * empty or 0.
  *
  * @param number the key; events are numbered consecutively
- * @param atMillis the leader's clock at the time, in ms since 1970
+ * @param atMillis the leader's clock when the event occurred, in ms since 1970
  */
 public record NewsRow(
         long number,

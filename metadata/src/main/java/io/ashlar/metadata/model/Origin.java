@@ -4,14 +4,18 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 
 /**
- * The parent snapshot of a clone. The clone reads every block that it has not changed from there.
+ * The parent snapshot of a clone. The clone reads a block from its parent until it has changed that
+ * block itself.
  *
  * @param volume the volume of the parent snapshot
  * @param generation the depth of the clone chain: 1 if the parent's volume is not itself a clone
  */
 public record Origin(VolumeId volume, SnapshotId snapshot, int generation) {
 
-    /** A deeper clone copies its parent's data, because a read visits each ancestor in turn. */
+    /**
+     * The greatest depth of a clone chain that is left as it is. A deeper clone copies its parent's
+     * data, because a read may have to visit each ancestor in turn.
+     */
     private static final int LONGEST_LINE = 4;
 
     /** Returns the parent's key in the snapshots table. */

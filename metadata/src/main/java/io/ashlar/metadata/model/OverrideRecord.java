@@ -4,10 +4,11 @@ import io.ashlar.common.id.MirrorId;
 import java.util.List;
 
 /**
- * Records that an operator abandoned mirrors that may have acknowledged writes, so that an extent
- * can be served again (P6).
+ * Records an override: an operator gave up on lost in-sync mirrors so that an extent can be served
+ * again, although they may hold acknowledged writes that no other mirror has (guarantee P6 in
+ * protocol.md).
  *
- * @param epoch the volume's lease epoch after the override; the next activation has a later one
+ * @param epoch the volume's lease epoch after the override; the next coordinator has a later epoch
  * @param setVersion the version of the in-sync set that was replaced
  * @param kept the new in-sync set
  * @param abandoned the mirrors that were removed from the in-sync set

@@ -5,10 +5,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The nodes that a volume is published to. If the list is not empty, only these nodes may use the
- * volume. The list is fixed for a lease epoch: a change ends the epoch.
+ * The nodes (client machines) that a volume is published to. If the list is not empty, only these
+ * nodes may use the volume. A coordinator uses the same list for its whole lease epoch, so a change
+ * makes it start a new epoch.
  *
- * @param changes counts the changes of the list, and supplies the numbers of new publications
+ * @param changes the number of changes of the list, from which new publications also take their
+ *     numbers
  */
 public record Publications(long changes, List<Publication> rows) {
 
@@ -21,7 +23,7 @@ public record Publications(long changes, List<Publication> rows) {
     /**
      * A node's permission to use the volume.
      *
-     * @param number identifies the publication when the node's clients attach; never reused
+     * @param number the id that the node's clients present when they attach; it is never reused
      * @param shared whether other nodes may use the volume at the same time
      */
     public record Publication(long number, String node, boolean readOnly, boolean shared) {}

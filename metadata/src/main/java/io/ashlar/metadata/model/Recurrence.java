@@ -7,10 +7,14 @@ import java.time.Duration;
  * A series of periodic due times. Times are in ms since 1970.
  *
  * @param every the period
- * @param atSeconds one of the due times, in seconds after midnight UTC
+ * @param atSeconds the time of day of one due time, in seconds after midnight UTC; the others are
+ *     whole periods away from it
  */
 public record Recurrence(Period every, long atSeconds) {
-    /** A Monday, so that weekly due times are at the start of a week. */
+    /**
+     * The time from which periods are counted. It is a Monday, so that weekly due times are at the
+     * start of a week.
+     */
     private static final long BEGINNING = Duration.ofDays(4).toMillis();
 
     /** The latest due time that is not after {@code now}. */

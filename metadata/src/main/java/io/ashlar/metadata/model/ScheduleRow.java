@@ -10,7 +10,8 @@ import java.util.List;
  * @param id the key
  * @param volumes the volumes to snapshot at the same instant, in the order in which they were given
  * @param every the period; a volume has at most one schedule for each period
- * @param atSeconds one of the due times, in seconds after midnight UTC
+ * @param atSeconds the time of day of one run, in seconds after midnight UTC; the other runs are
+ *     whole periods away from it
  * @param keep the number of snapshots to keep for each volume; older ones are deleted
  * @param lastMillis the last due time that was handled, in ms since 1970
  * @param failure why the last snapshots could not be taken; empty if they were taken
@@ -51,8 +52,8 @@ public record ScheduleRow(
     }
 
     /**
-     * Whether snapshots are due. Any number of missed due times causes one snapshot. A {@code
-     * lastMillis} far in the future came from a wrong clock, and is ignored.
+     * Whether snapshots are due. If several due times were missed, only one snapshot is taken. A
+     * {@code lastMillis} far in the future came from a wrong clock, and is ignored.
      */
     public boolean due(long now) {
         return recurrence().due(lastMillis, now);

@@ -9,19 +9,19 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The status that a server sends with each heartbeat. The leader keeps it in memory and never logs
- * it, because only a fresh report is useful.
+ * The status that a server sends with each heartbeat. The leader keeps it in memory and never
+ * writes it to the Raft log, because only a fresh report is useful.
  *
  * @param version the server's software version; empty if it is not reported
- * @param unreached live servers that it cannot reach
+ * @param unreached the live servers that this server cannot reach
  * @param devices the used and free space of its devices, where known
  * @param reconnected the numbers of the reconnect requests that it has carried out
- * @param volumes activity of the volumes that it serves or resyncs; the busiest {@link
- *     #MOST_VOLUMES}
+ * @param volumes the activity of the volumes that it serves or resyncs, limited to the {@link
+ *     #MOST_VOLUMES} busiest
  * @param abilities the server's feature level, such as {@link #SNAPSHOTS}. Each level includes the
  *     lower ones. A feature is enabled only when all live servers support it
- * @param masterKeys the master keys that it has; it can serve the encrypted volumes whose keys they
- *     wrap
+ * @param masterKeys the ids of the master keys that the server has; it can serve an encrypted
+ *     volume only if one of them wraps the volume's key
  */
 public record ServerReport(
         String version,
@@ -50,9 +50,10 @@ public record ServerReport(
     /**
      * A live server to which the reporting server cannot connect.
      *
-     * @param nonce identifies the process, so that the report does not apply after a restart
-     * @param since how long it has been unreachable
-     * @param reason the error of the last attempt, for display
+     * @param nonce the id of the unreachable process, so that the report no longer applies once
+     *     that server has restarted
+     * @param since how long the server has been unreachable
+     * @param reason the error of the last connection attempt, for display
      */
     public record Unreached(ServerId server, long nonce, Duration since, String reason) {}
 
@@ -60,8 +61,8 @@ public record ServerReport(
     public static final int MOST_VOLUMES = 100;
 
     /**
-     * The client I/O and resync traffic of a volume on the reporting server. Counts are per second,
-     * except for {@code leftBytes}.
+     * The client I/O and resync traffic of a volume on the reporting server. All values are rates
+     * per second, except for the two described below.
      *
      * @param waitMicros the average latency of a request
      * @param leftBytes the bytes that remain to be resynced

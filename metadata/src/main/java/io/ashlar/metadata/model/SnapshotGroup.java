@@ -20,7 +20,10 @@ public record SnapshotGroup(SnapshotId first, int size, Stage stage, long epoch)
         PLANNED,
         /** The coordinator serves the volume, and could take the snapshot now. */
         READY,
-        /** The coordinator holds back new writes. Once all do, each sets its snapshot point. */
+        /**
+         * The coordinator holds back new writes. Once all coordinators of the group do so, each
+         * sets its snapshot point.
+         */
         HOLDING,
         /** The snapshot point is on stable storage. */
         CUT,

@@ -10,18 +10,17 @@ import java.util.Optional;
  *
  * @param id the key, together with the volume
  * @param volume the volume that the snapshot belongs to
- * @param name unique among the volume's snapshots
- * @param sizeBytes the volume's size in the epoch that took the snapshot; until then, its size at
- *     planning
+ * @param name the snapshot's name, which is unique among the volume's snapshots
+ * @param sizeBytes the volume's size in the epoch in which the snapshot was taken; until it is
+ *     taken, the volume's size when the snapshot was requested
  * @param atMillis when the snapshot was requested, in ms since 1970; for display only
- * @param cuts the snapshot point in each extent, in extent order; empty while the snapshot is only
- *     planned
+ * @param cuts the snapshot point in each extent, in extent order; empty until the snapshot is taken
  * @param origin the volume's parent snapshot at the time of the request, which supplies the blocks
  *     that the volume had not written
  * @param heirs the reference count: the number of clones, and snapshots of clones, that have this
  *     snapshot as their parent
  * @param deleted whether the snapshot was deleted, and is kept only because it is still referenced
- * @param group its group, if it was requested together with snapshots of other volumes
+ * @param group the snapshot's group, if it was requested together with snapshots of other volumes
  * @param schedule the id of the schedule or job that created it and will delete it; 0 for a manual
  *     snapshot
  */

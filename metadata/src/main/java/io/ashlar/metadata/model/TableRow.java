@@ -4,8 +4,9 @@ import io.ashlar.common.id.VolumeId;
 import java.util.UUID;
 
 /**
- * A row of any primary table. A copy of the tables consists of these rows; indexes are derived from
- * them, and cluster events are not copied.
+ * A row of any primary table, that is, a table that is not derived from others. An export of the
+ * tables consists of these rows. It omits the indexes, which are rebuilt from the rows, and the
+ * cluster events.
  */
 public sealed interface TableRow {
 

@@ -5,9 +5,9 @@ package io.ashlar.metadata.model;
  *
  * @param volumes the number of volumes that are not deleted
  * @param mirrorsGone the number of mirrors removed so far; an increase makes servers check which
- *     mirrors to delete. It may differ between metadata peers
- * @param level the highest feature level of any applied event. All metadata peers supported it at
- *     that time, including any that is down now
+ *     mirrors to delete. The value may differ between metadata peers
+ * @param level the highest feature level of any applied event. The leader writes an event only if
+ *     all metadata peers support it, so even a peer that is down now is known to support this level
  */
 public record Tally(int volumes, long mirrorsGone, int level) {
 

@@ -4,7 +4,8 @@ import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.VolumeId;
 
 /**
- * An extent and its volume: the value of the index of mirrors by device.
+ * The value type of the index of mirrors by device. It names the extent and the volume that a
+ * mirror belongs to.
  *
  * @param wanted the number of mirrors that the volume's policy requires
  */

@@ -1,10 +1,11 @@
 package io.ashlar.metadata.model;
 
 /**
- * The lowest mirror counts among a volume's extents.
+ * The health of a volume, as two counts of mirrors. Each is the minimum over all extents of the
+ * volume.
  *
- * @param inSync the mirrors that have every acknowledged write, according to the tables
- * @param reachable the in-sync mirrors on an online device of a live, reachable server
+ * @param inSync the number of mirrors that have every acknowledged write, according to the tables
+ * @param reachable the number of in-sync mirrors on an online device of a live, reachable server
  */
 public record VolumeHealth(int inSync, int reachable) {
 

@@ -7,7 +7,8 @@ import java.time.Duration;
  *
  * @param iops reads, writes, trims and zeroing requests per second; 0 for no limit
  * @param bytesPerSecond bytes read and written per second; 0 for no limit
- * @param burst how much unused allowance, measured as time, the volume may spend in a burst
+ * @param burst the size of the token bucket: the volume may save up this much time's worth of
+ *     unused allowance, and spend it at once
  */
 public record VolumeLimits(long iops, long bytesPerSecond, Duration burst) {
 
@@ -17,10 +18,16 @@ public record VolumeLimits(long iops, long bytesPerSecond, Duration burst) {
      */
     public static final long LEAST_IOPS = 100;
 
-    /** The lowest bandwidth limit, 8 MiB/s, for the same reason. */
+    /**
+     * The lowest bandwidth limit, 8 MiB/s. Below it, a full client queue would take longer than the
+     * kernel's I/O timeout.
+     */
     public static final long LEAST_BYTES = 8 << 20;
 
-    /** The highest limit. It exceeds any device, and keeps time calculations within a long. */
+    /**
+     * The highest limit. It is more than any device can deliver, and keeps time calculations from
+     * overflowing a long.
+     */
     public static final long MOST = 1L << 40;
 
     /** The longest burst. */

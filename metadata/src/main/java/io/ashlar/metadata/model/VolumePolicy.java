@@ -8,8 +8,8 @@ import java.util.UUID;
  * A volume's settings for redundancy, rate limits and encryption.
  *
  * @param mirrors the number of mirrors of each extent, 1 to 8
- * @param minInSync a mirror that is merely slow is not removed if that would leave fewer in-sync
- *     mirrors than this; 1 to {@code mirrors}
+ * @param minInSync the desired minimum size of the in-sync set, 1 to {@code mirrors}. A mirror that
+ *     is merely slow is not removed from the set if fewer members would remain
  * @param limits the rate limits for its clients
  * @param key the wrapped volume key; empty if the volume is not encrypted
  */

@@ -10,17 +10,18 @@ import java.util.stream.Stream;
  * A row of the volumes table.
  *
  * @param id the key
- * @param name unique among volumes that are not deleted
- * @param sizeBytes a multiple of 512, at least 512
+ * @param name the volume's name, which is unique among volumes that are not deleted
+ * @param sizeBytes the volume's size: a multiple of 512, at least 512
  * @param extentBytes the size of every extent except possibly the last; a multiple of 1 MiB
  * @param extents the extents, in the order of their offsets
- * @param policy its redundancy, rate limits and key
- * @param lease its current coordinator and epoch
+ * @param policy the volume's redundancy, rate limits and encryption key
+ * @param lease the volume's current coordinator and epoch
  * @param grownIn the lease epoch during which the size, publications or policy last changed; 0 if
  *     they never did. The coordinator of that epoch still works with the old values
- * @param origin the parent snapshot of a clone; in any other volume, unwritten blocks read as zeros
+ * @param origin the parent snapshot of a clone, which supplies its unwritten blocks; empty for any
+ *     other volume, whose unwritten blocks read as zeros
  * @param deleted whether the volume was deleted, and is kept only for clones of its snapshots
- * @param publications the nodes that may use it
+ * @param publications the nodes that may use the volume
  */
 public record VolumeRow(
         VolumeId id,

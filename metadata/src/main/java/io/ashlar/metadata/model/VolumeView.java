@@ -14,8 +14,9 @@ import java.util.Map;
  * @param servers the servers that the locations and the lease refer to
  * @param snapshots its snapshots in the order of their creation, including deleted ones that are
  *     kept for clones
- * @param originCuts the snapshot points of the parent of the volume or of its snapshots, in extent
- *     order; empty if there is no parent, or if the leader runs an earlier version
+ * @param originCuts the snapshot points, in extent order, of the parent snapshot that the volume or
+ *     one of its snapshots refers to; empty if there is no parent, or if the leader runs an earlier
+ *     version
  */
 public record VolumeView(
         VolumeRow volume,

@@ -29,9 +29,9 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 
 /**
  * Changes the addresses of the group's peers in the directory of one stopped peer. A peer's Raft id
- * is its address, so this rewrites every configuration entry, the vote and the {@link
- * KnownCommits}. Terms and indexes are unchanged: once all directories have the same change, they
- * form the same group in the same state.
+ * is derived from its address, so this rewrites every configuration entry in the log, the recorded
+ * vote and the {@link KnownCommits}. Terms and indexes are unchanged. Once the same change has been
+ * made in every peer's directory, the peers restart as the same group in the same state.
  */
 public final class AddressChange {
 
@@ -54,8 +54,9 @@ public final class AddressChange {
      * Changes a directory atomically. Repeating the call has no further effect.
      *
      * @param to every member with its new address
-     * @param from the same ids with their old addresses; if empty, the list stored in the directory
-     * @return the directory's peer, with its new address
+     * @param from every member with its old address; if empty, the list stored in the directory is
+     *     used
+     * @return the peer that owns the directory, with its new address
      * @throws StorageException {@code NOT_FOUND} if the directory has no log, {@code IN_USE} if the
      *     peer is running, {@code INVALID} if the lists do not match the group, {@code IO} or
      *     {@code CORRUPT}
@@ -185,7 +186,10 @@ public final class AddressChange {
                 .build();
     }
 
-    /** Drops duplicates: a former member's address may now belong to another member. */
+    /**
+     * Returns the peers with their new addresses. Duplicates are dropped, because a former member's
+     * address may now belong to another member.
+     */
     private List<RaftPeerProto> moved(List<RaftPeerProto> peers) {
         return peers.stream()
                 .map(peer -> moved(HostPort.parse(peer.getAddress())))

@@ -23,9 +23,10 @@ import java.util.function.Consumer;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
- * Creates the directory of a new group's first peer from existing mapping tables: an export, or
- * tables rebuilt from the devices. The directory holds them as a snapshot with an empty log. The
- * peer starts as a group of one, and the other peers join with empty directories.
+ * Creates the directory of a new group's first peer from existing mapping tables, which come from
+ * an export or were rebuilt from the devices. The directory holds the tables as a Raft snapshot,
+ * with an empty log. The peer starts as a group of one, and the other peers join with empty
+ * directories.
  */
 public final class FirstPeer {
 
@@ -44,10 +45,10 @@ public final class FirstPeer {
     /**
      * Creates the directory.
      *
-     * @param config the peer that will own it
+     * @param config the peer that will own the directory
      * @param at the current time, from which new ids are derived that exceed all of the old group's
-     * @param rows passes every row to its argument; if it throws, the directory still counts as
-     *     empty
+     * @param rows a function that passes every row to the consumer that it is given; if it throws,
+     *     the directory still counts as empty
      * @throws StorageException {@code ALREADY_EXISTS} if the directory holds a peer's tables,
      *     {@code INVALID} if the rows are inconsistent, {@code IO} if the disk fails
      */

@@ -50,15 +50,19 @@ final class GroupAdminClient {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupAdminClient.class);
 
-    /** Long, because the first call to a peer on a busy machine is slow. */
+    /**
+     * The timeout of a request. It is long, because the first call to a peer on a busy machine is
+     * slow.
+     */
     private static final TimeDuration REQUEST_TIMEOUT = TimeDuration.valueOf(10, TimeUnit.SECONDS);
 
-    /** The limit for one round over all peers, for callers that poll. */
+    /** The timeout for querying all peers once, for callers that poll. */
     private static final long POLL_TIMEOUT_SECONDS = 4;
 
     /**
-     * Covers two idle heartbeats of earlier versions, which are 400 ms apart. It is below the 1 s
-     * that a new leader reports for a follower that has never replied.
+     * A peer counts as recently heard from if its last message is younger than this. The time
+     * covers two heartbeats of an idle earlier version, which are 400 ms apart. It must be below 1
+     * s, which is the age that a new leader reports for a follower that has never replied.
      */
     private static final long HEARD_MILLIS = 900;
 
@@ -70,7 +74,10 @@ final class GroupAdminClient {
         this.tls = tls;
     }
 
-    /** Queries these peers and all that their configurations name. Slow only if one is frozen. */
+    /**
+     * Queries these peers, and all other peers that their configurations name. The call is slow
+     * only if a peer is frozen.
+     */
     Map<HostPort, GroupInfo> ask(Collection<HostPort> known) {
         return new PeerSurvey(known, this::ask).infos(POLL_TIMEOUT_SECONDS);
     }
@@ -127,11 +134,12 @@ final class GroupAdminClient {
     }
 
     /**
-     * Returns the peers from which a peer has heard recently. Until a new peer is admitted it has
-     * no election timer, and Ratis reports 0 ms for its last leader, even if that has stopped.
+     * Returns the peers from which a peer has heard recently. A new peer that is not a member yet
+     * has no election timer. Ratis then reports that it heard from its last leader 0 ms ago, even
+     * if that leader has stopped, so such a report is ignored.
      *
-     * @param member whether the peer's own configuration lists it; an old one may list a new peer,
-     *     too
+     * @param member whether the peer's own configuration lists it. This alone is not enough,
+     *     because an old configuration may list a peer that is joining again
      */
     static Set<RaftPeerId> heard(RoleInfoProto role, boolean member) {
         return Stream.concat(
@@ -182,8 +190,8 @@ final class GroupAdminClient {
     }
 
     /**
-     * Asks the leader to change the membership, provided that it is still the one that the leader
-     * reported. A new peer catches up with the log before it gets a vote.
+     * Asks the leader to change the membership, provided that the membership has not changed since
+     * the leader reported it. A new peer catches up with the log before it gets a vote.
      *
      * @throws IOException if the change was refused or took more than a second; it may still
      *     complete

@@ -22,7 +22,8 @@ sealed interface GroupInfo {
     /**
      * The peer is running, but has no log entries.
      *
-     * @param joining whether it has opened an empty log for a leader to fill
+     * @param joining whether it has opened an empty log, and is waiting for a leader to send it
+     *     entries
      */
     record Empty(boolean joining) implements GroupInfo {}
 
@@ -48,7 +49,7 @@ sealed interface GroupInfo {
     }
 
     /**
-     * The extent of a peer's log.
+     * How far a peer's log reaches.
      *
      * @param committed the index of the last entry that the peer knows to be committed
      * @param last the index of its last entry

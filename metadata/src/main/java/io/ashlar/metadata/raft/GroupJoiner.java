@@ -27,12 +27,17 @@ import org.slf4j.LoggerFactory;
  * disk that is now lost. In that case it has cast votes and acknowledged entries that it no longer
  * remembers, so it must not vote until a leader has brought it up to date.
  *
- * <p>If the group has a leader: 1. the leader removes the peer's old membership, and so stops
- * relying on the lost disk; 2. the peer opens an empty log, without a vote; 3. the leader sends it
- * the log or a snapshot, and adds it to the group. If all other peers are empty too, the group has
- * never existed, and they form it. In any other case the peer waits.
+ * <p>If the group has a leader, the peer joins in three steps:
  *
- * <p>Polls the other peers on its own thread until it has joined.
+ * <ol>
+ *   <li>The leader removes the peer from the group, and so stops relying on the lost disk.
+ *   <li>The peer opens an empty log, as a non-voting peer.
+ *   <li>The leader sends it the log or a snapshot, and adds it to the group.
+ * </ol>
+ *
+ * <p>If all other peers are empty too, the group has never existed, and they form it together. In
+ * any other case the peer waits. This class polls the other peers on its own thread until the peer
+ * has joined.
  */
 final class GroupJoiner implements AutoCloseable {
 
@@ -57,7 +62,7 @@ final class GroupJoiner implements AutoCloseable {
      * Starts the thread that joins the group.
      *
      * @param server a running Ratis server that has no group yet
-     * @param admitted called once, when this peer has become a member
+     * @param admitted the callback that runs once, when this peer has become a member
      */
     GroupJoiner(
             PeerConfig config,
@@ -109,7 +114,8 @@ final class GroupJoiner implements AutoCloseable {
             joinThrough(leader.get());
         } else if (infos.values().stream().allMatch(GroupInfo.Empty.class::isInstance)) {
             logOnce("forms a new group: all peers have empty directories");
-            // The order matters: from the first vote on, a restart must keep this directory.
+            // Mark the directory as joined first: once this peer may have voted, a restart must not
+            // wipe the directory.
             directory.markJoined();
             open(Group.of(config.peers().stream().map(PeerAddress::address).toList()));
             return true;
@@ -153,7 +159,8 @@ final class GroupJoiner implements AutoCloseable {
                 leader.peers().stream().filter(peer -> !isSelf(peer.getId())).toList();
         boolean listed = without.size() < leader.peers().size();
         if (listed && !logOpen && leader.hears().contains(self.getId())) {
-            // Either this peer's previous process, or the original of a clone (PeerWatchdog).
+            // The leader hears either this peer's previous process, or the original of which this
+            // peer is a duplicate (see PeerWatchdog).
             logOnce(
                     "has an empty disk, and waits while the leader hears from a peer at its address");
         } else if (listed && !logOpen) {
@@ -198,7 +205,10 @@ final class GroupJoiner implements AutoCloseable {
         }
     }
 
-    /** Counts only a committed configuration: an uncommitted one may still be undone. */
+    /**
+     * Returns whether this peer is a member. Only a committed configuration counts, because an
+     * uncommitted one may still be undone.
+     */
     private boolean isMember(Division division) {
         var configuration = division.getRaftConf();
         return configuration.getCurrentPeers().stream().anyMatch(peer -> isSelf(peer.getId()))

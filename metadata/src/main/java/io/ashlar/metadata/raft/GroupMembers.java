@@ -10,11 +10,13 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * The members of one group configuration with their names, cached because every query needs them.
+ * The members of one Raft configuration with their names, cached because every query needs them.
  *
- * @param names as returned by {@link PeerNames#of}
- * @param named the same names by address
- * @param ids as returned by {@link PeerNames#id}
+ * @param names each member as {@code id@host:port}, or as its address if its id is unknown ({@link
+ *     PeerNames#of})
+ * @param named the elements of {@code names}, keyed by the member's address
+ * @param ids each member's id, or its address if its id is unknown ({@link PeerNames#id}), keyed by
+ *     its Raft id
  */
 record GroupMembers(
         List<RaftPeer> peers,

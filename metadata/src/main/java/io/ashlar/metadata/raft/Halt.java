@@ -5,8 +5,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stops a peer that can no longer be trusted, for example because an event could not be applied or
- * Ratis has closed the server. Such a peer would otherwise count towards majorities and answer from
- * tables that do not match the log.
+ * Ratis has closed the server. If it kept running, such a peer would count towards majorities and
+ * answer from tables that do not match the log.
  */
 @FunctionalInterface
 public interface Halt {

@@ -10,12 +10,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Follows a new peer's progress from outside, for {@link Membership#add}. A correctly started peer
- * joins by itself; otherwise this class reports what is wrong.
+ * Checks whether a new peer has joined the group, on behalf of {@link Membership#add}. It works
+ * only from what the leader and the new peer report about themselves. A correctly started peer
+ * joins by itself; if a peer does not, this class explains why.
  */
 final class JoinDiagnosis {
 
-    /** A new peer polls the group five times a second, so this allows for a busy machine. */
+    /**
+     * How long a new peer may show no progress. It polls the group five times a second, so this is
+     * ample even on a busy machine.
+     */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** The time allowed for copying the tables to the new peer. */
@@ -60,7 +64,7 @@ final class JoinDiagnosis {
      *
      * @param leader the leader's view of the group
      * @param peerInfo the new peer's own view
-     * @param now in nanoseconds
+     * @param now the current time in nanoseconds
      * @throws StorageException if the peer will not become a member
      */
     boolean hasJoined(GroupInfo.Member leader, GroupInfo peerInfo, long now) {

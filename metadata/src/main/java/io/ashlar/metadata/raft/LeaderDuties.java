@@ -68,11 +68,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the leader's periodic work: it initializes the cluster once, expires and restores the
  * servers' sessions, and plans mirror repairs, scheduled snapshots and backup jobs. One thread
- * polls at the intervals of a {@link DutyTimer}, and proposes the resulting commands through the
- * log.
+ * checks for due work at the intervals of a {@link DutyTimer}, and proposes the resulting commands
+ * through the log.
  *
- * <p>On other peers the thread only checks that Ratis is alive, tracks how long servers have been
- * down, and reconnects to returning peers while there is no leader.
+ * <p>While this peer is not the leader, the thread only checks that Ratis is still running, and
+ * tracks how long servers have been down. While the group has no leader, it also reconnects to
+ * peers that have restarted.
  */
 final class LeaderDuties implements Leadership, AutoCloseable {
 
@@ -176,7 +177,10 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         }
     }
 
-    /** Gives every server a full session term: a pause of this peer must not expire them. */
+    /**
+     * Restarts the session timeout of every server, so that a pause of this peer does not expire
+     * their sessions.
+     */
     private void restartSessions() {
         sessions.restart();
     }
@@ -232,7 +236,10 @@ final class LeaderDuties implements Leadership, AutoCloseable {
                 .toList();
     }
 
-    /** Empty before the start, and after Ratis has removed the group. */
+    /**
+     * Returns Ratis' state for the group; empty before the start, and after Ratis has removed the
+     * group.
+     */
     private Optional<Division> member() {
         return server.flatMap(s -> {
             try {
@@ -275,9 +282,9 @@ final class LeaderDuties implements Leadership, AutoCloseable {
 
     @Override
     public void wanted(Answer.Handover handover) {
-        synchronized (
-                handovers) { // not this object's lock: the caller may hold the tables' lock, which
-            // comes second
+        // Do not take this object's lock here. It must be taken before the tables' lock, which the
+        // caller may already hold.
+        synchronized (handovers) {
             handovers.want(handover, System.nanoTime());
         }
     }
@@ -381,7 +388,10 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         return due;
     }
 
-    /** Heartbeats are linearizable reads, so they stall with the updater, as during a snapshot. */
+    /**
+     * Returns whether applying the log has stalled, for example during a snapshot. Heartbeats are
+     * linearizable reads, so they then stall too.
+     */
     private boolean isApplyStalled(Division division, long now) {
         return backlog.isLate(
                 division.getRaftLog().getLastCommittedIndex(),
@@ -452,7 +462,8 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     }
 
     private Observed observe(TablesView view, long now) {
-        if (view.tally().level() < Event.LEVEL) { // otherwise the log proves that all peers have it
+        // Once an event of the highest level is applied, all peers are known to support it.
+        if (view.tally().level() < Event.LEVEL) {
             levels.poll(others(), now);
         }
         Map<String, Integer> known = new HashMap<>();

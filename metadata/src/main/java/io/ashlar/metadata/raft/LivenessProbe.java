@@ -19,8 +19,8 @@ import javax.net.ssl.TrustManager;
 
 /**
  * Checks that a peer's process is responsive, by sending the HTTP/2 preface and waiting for a
- * frame. The kernel accepts connections for a frozen process too, and gRPC would wait for it until
- * the call's deadline.
+ * frame. A successful TCP connection is not enough, because the kernel accepts connections for a
+ * frozen process too. A gRPC call to such a process would block until its deadline.
  */
 final class LivenessProbe {
 

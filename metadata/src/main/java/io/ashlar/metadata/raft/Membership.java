@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Planned changes of the metadata group: removing a peer, adding one, and transferring leadership.
- * Each operation blocks, and returns the group's resulting fault tolerance.
+ * Makes an operator's changes to the metadata group: removing a peer, adding one, and transferring
+ * leadership. Each operation blocks, and returns the group's resulting fault tolerance.
  */
 public final class Membership {
 
@@ -31,7 +31,8 @@ public final class Membership {
     private static final long RETRY_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
     /**
-     * The most entries that the target of a transfer may lack: changes wait while it catches up.
+     * The most entries that the target of a leadership transfer may lack. There is a limit because
+     * all changes wait while the target catches up.
      */
     private static final long MAX_TRANSFER_LAG = 1_000;
 
@@ -50,8 +51,8 @@ public final class Membership {
     /**
      * Creates a client for a group.
      *
-     * @param known some of its peers; one that answers is enough
-     * @param tls required if the group uses TLS
+     * @param known the addresses of some of the group's peers, of which at least one must answer
+     * @param tls the TLS files, which are required if the group uses TLS
      */
     public Membership(List<HostPort> known, Optional<TlsFiles> tls) {
         this.known = List.copyOf(known);
@@ -60,11 +61,12 @@ public final class Membership {
     }
 
     /**
-     * Removes a peer from the group, whether or not it is running. The remaining peers must have a
-     * majority among themselves.
+     * Removes a peer from the group, whether or not it is running. A majority of the remaining
+     * peers must be available.
      *
-     * @param acceptRisk proceed even if they seem to have none. They may reach each other while
-     *     being unreachable from here. If they do not, the group is unavailable until they do
+     * @param acceptRisk whether to proceed even if a majority of the remaining peers seems to be
+     *     unavailable. They may be able to reach each other although this client cannot reach them.
+     *     If they cannot, the group is unavailable until they can
      * @throws StorageException {@code NOT_FOUND} if the address is not a peer, {@code INVALID} if
      *     it is the only peer, {@code CONFLICT} if the others have no majority, {@code UNAVAILABLE}
      *     if the group has no leader or does not commit the change in time

@@ -9,10 +9,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Reports the state of each metadata peer, and why the group is unavailable. */
+/** Reports the state of each metadata peer. If the group is unavailable, it also explains why. */
 public final class MetadataGroup {
 
-    /** The roles that may have a vote. A busy peer may still answer. */
+    /**
+     * The roles of peers that may be able to vote. {@code BUSY} is included, because such a peer
+     * may still answer.
+     */
     private static final Set<PeerState.Role> VOTERS =
             EnumSet.of(PeerState.Role.LEADER, PeerState.Role.FOLLOWER, PeerState.Role.BUSY);
 
@@ -22,8 +25,8 @@ public final class MetadataGroup {
     /**
      * Creates a client for a group.
      *
-     * @param known some of its peers; one that answers is enough
-     * @param tls required if the group uses TLS
+     * @param known the addresses of some of the group's peers, of which at least one must answer
+     * @param tls the TLS files, which are required if the group uses TLS
      */
     public MetadataGroup(List<HostPort> known, Optional<TlsFiles> tls) {
         this.known = List.copyOf(known);
@@ -37,7 +40,7 @@ public final class MetadataGroup {
 
     /**
      * Explains why a group with peers in these states is unavailable. Returns empty if the group is
-     * available, or may be at any moment.
+     * available, or may become available at any moment.
      */
     public static Optional<String> obstacle(List<PeerState> peers) {
         Map<PeerState.Role, List<PeerState>> by =
@@ -46,7 +49,8 @@ public final class MetadataGroup {
         for (PeerState.Role role : VOTERS) {
             able += by.getOrDefault(role, List.of()).size();
         }
-        // A leader has a majority, possibly of a group that is smaller than this list.
+        // If there is a leader, it has a majority, because its group may have fewer members than
+        // this list.
         if (able > peers.size() / 2 || by.containsKey(PeerState.Role.LEADER)) {
             return Optional.empty();
         }

@@ -122,7 +122,10 @@ public final class MetadataPeer implements AutoCloseable {
         LiveTables.link();
     }
 
-    /** Binds the address briefly, because Ratis' own bind failure has no readable cause. */
+    /**
+     * Checks that the address can be bound, by binding it briefly. If Ratis itself fails to bind
+     * it, the exception has no readable cause.
+     */
     private static void checkAddress(HostPort address) {
         try (ServerSocket probe = new ServerSocket()) {
             probe.setReuseAddress(true);

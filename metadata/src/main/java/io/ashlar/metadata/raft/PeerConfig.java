@@ -12,11 +12,12 @@ import java.util.Set;
  * The configuration of a metadata peer.
  *
  * @param id this peer's id in {@code peers}
- * @param peers all peers of the group, including this one: 1, 3 or 5
- * @param directory holds this peer's log, tables and snapshots
+ * @param peers all peers of the group, including this one; there are 1, 3 or 5
+ * @param directory the directory for this peer's log, tables and snapshots
  * @param sessionTerm how long a server's session lasts without a heartbeat; at least 100 ms
  * @param snapshotEvery the number of log entries between snapshots
- * @param keepEntries the number of log entries kept when the log is purged, for lagging peers
+ * @param keepEntries the number of log entries kept when the log is purged, so that a lagging peer
+ *     can catch up without a snapshot
  * @param tls the files for mutual TLS with other peers and with clients
  */
 public record PeerConfig(
@@ -53,10 +54,11 @@ public record PeerConfig(
     /**
      * Returns a configuration with the default session term and log limits.
      *
-     * @param peers as {@code id@host:port,...}
+     * @param peers the group's peers, as {@code id@host:port,...}
      */
     public static PeerConfig of(String id, String peers, Path directory) {
-        // Keep 10,000 entries: fewer risk RATIS-2500, and a snapshot after each short outage.
+        // Keep 10,000 entries. With fewer, the bug RATIS-2500 could occur, and a peer would need a
+        // snapshot after each short outage.
         return new PeerConfig(
                 id,
                 PeerAddress.parseList(peers),

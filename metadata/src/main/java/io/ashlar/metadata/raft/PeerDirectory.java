@@ -24,10 +24,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The directory of one peer, locked while this object is open. It has three marker files. {@code
- * peer} names the owner, so that no other peer runs on this log. {@code new} exists until the peer
- * has joined its group; a directory that has it is wiped at the next start. {@code running} exists
- * until the log is closed cleanly.
+ * The directory of one metadata peer, which is locked while this object is open. It has three
+ * marker files:
+ *
+ * <ul>
+ *   <li>{@code peer} names the peer that owns the directory, so that no other peer starts with this
+ *       log.
+ *   <li>{@code new} exists until the peer has joined its group. A directory that has this file is
+ *       wiped at the next start.
+ *   <li>{@code running} exists from when the log is opened until it is closed cleanly, so it
+ *       reveals a crash.
+ * </ul>
  */
 final class PeerDirectory implements AutoCloseable {
 
@@ -190,7 +197,10 @@ final class PeerDirectory implements AutoCloseable {
         return owner;
     }
 
-    /** Returns whether the directory held no state on which a group could have relied. */
+    /**
+     * Returns whether the directory was empty when it was opened, in the sense that it held no
+     * votes or entries on which a group could have relied.
+     */
     boolean wasEmpty() {
         return empty;
     }

@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Maps addresses to peer ids. The log holds only addresses, so a peer that joined after this one
- * was configured is known by its address alone.
+ * Maps the addresses of metadata peers to the ids that the operator gave them. The ids come from
+ * this peer's own configuration, because the log holds only addresses. A peer that joined after
+ * this one was configured is therefore known only by its address.
  */
 record PeerNames(List<PeerAddress> known) {
 

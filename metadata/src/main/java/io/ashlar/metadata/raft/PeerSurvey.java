@@ -13,8 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * A concurrent query of the state of all metadata peers, including those that only the answers
- * name. It can be read at any time; a peer that has not answered yet is {@code BUSY}. Thread-safe.
+ * Queries the state of all metadata peers concurrently. It starts with the known peers, and also
+ * queries any further peers that their answers name. The results can be read at any time; a peer
+ * that has not answered yet is {@code BUSY}. Thread-safe.
  */
 public final class PeerSurvey {
 

@@ -19,16 +19,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs once a second on its own thread. It saves the {@link KnownCommits}, and halts this peer if
- * it is a clone of a running peer. The sign of a clone is that the group hears from its address but
- * never reaches this process.
+ * Saves the {@link KnownCommits}, and halts this peer if it is a duplicate of a running peer, for
+ * example on a cloned virtual machine. It concludes that this process is a duplicate if no leader
+ * has ever contacted it, although other peers are hearing from a peer with its address. Runs once a
+ * second on its own thread.
  */
 final class PeerWatchdog implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerWatchdog.class);
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Consecutive sightings. A single one may be a delayed message of the previous process. */
+    /**
+     * The number of consecutive checks that must indicate a duplicate. A single one may be caused
+     * by a delayed message of this peer's previous process.
+     */
     private static final int SIGHTINGS = 3;
 
     private final PeerConfig config;
@@ -62,7 +66,8 @@ final class PeerWatchdog implements AutoCloseable {
     private void run() {
         boolean original = false;
         int sightings = 0;
-        // After this delay an ordinary start has been reached by a leader, and queries no peer.
+        // Wait first: after a normal start, a leader contacts this peer within this delay, so the
+        // other peers need not be queried.
         LockSupport.parkNanos(PERIOD_NANOS);
         while (!closed) {
             LockSupport.parkNanos(PERIOD_NANOS);
@@ -101,7 +106,10 @@ final class PeerWatchdog implements AutoCloseable {
         halt.now(reason, new StorageException(ErrorCode.IN_USE, "duplicate metadata peer"));
     }
 
-    /** Empty until a peer with an empty directory has opened its log. */
+    /**
+     * Returns Ratis' state for the group; empty until a peer with an empty directory has opened its
+     * log.
+     */
     private Optional<Division> division() {
         try {
             return Optional.of(server.getDivision(Group.ID));
@@ -130,7 +138,7 @@ final class PeerWatchdog implements AutoCloseable {
         }
     }
 
-    /** Saves a last time; nothing is written to the directory afterwards. */
+    /** Saves the commit indexes a last time. Nothing is written to the directory afterwards. */
     @Override
     public synchronized void close() {
         saveUnlessClosed();

@@ -48,8 +48,8 @@ import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * The client of the metadata group. It finds and follows the leader, and retries calls that a
- * leader change interrupts until their deadline. Thread-safe.
+ * The client of the metadata group. It finds the leader, and finds the new one after an election. A
+ * call that a leader change interrupts is retried until its deadline. Thread-safe.
  */
 public final class RaftMetadataClient implements MetadataClient {
 
@@ -87,7 +87,7 @@ public final class RaftMetadataClient implements MetadataClient {
      * group.
      *
      * @param limit the approximate deadline of each call
-     * @param tls required if the group uses TLS
+     * @param tls the TLS files, which are required if the group uses TLS
      */
     public RaftMetadataClient(List<HostPort> peers, Duration limit, Optional<TlsFiles> tls) {
         this(peers, limit, tls, Optional.empty());
@@ -123,11 +123,11 @@ public final class RaftMetadataClient implements MetadataClient {
     }
 
     /**
-     * Creates the client of a storage server. It records the newest log entry that it has seen in
-     * the server's directory. Calls to a group that lacks this entry fail with {@code UNAVAILABLE}
-     * and have no effect.
+     * Creates the client of a storage server. The client records, in the server's directory, the
+     * newest log entry that it has seen. If the group later lacks this entry, it was rolled back,
+     * and calls fail with {@code UNAVAILABLE} and have no effect.
      *
-     * @throws StorageException {@code IO} if that record cannot be read
+     * @throws StorageException {@code IO} if the recorded entry cannot be read
      */
     public static RaftMetadataClient ofServer(
             List<HostPort> peers, Optional<TlsFiles> tls, Path directory) {
@@ -138,7 +138,7 @@ public final class RaftMetadataClient implements MetadataClient {
     /**
      * Creates a client with the default deadline.
      *
-     * @param peers as {@code host:port,host:port,...}
+     * @param peers the addresses of the group's peers, as {@code host:port,host:port,...}
      * @throws IllegalArgumentException if the list is malformed
      */
     public static RaftMetadataClient connect(String peers) {
@@ -223,7 +223,7 @@ public final class RaftMetadataClient implements MetadataClient {
         };
     }
 
-    /** Sends commands, and returns the replies to a non-empty prefix of them. */
+    /** Sends commands, and returns the replies to the first one or more of them. */
     private List<Reply> write(List<Command> commands) {
         Message message = message(BatchCodec.ofCommands(commands));
         while (true) {

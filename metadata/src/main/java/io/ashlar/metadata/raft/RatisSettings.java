@@ -14,7 +14,10 @@ import org.apache.ratis.util.TimeDuration;
 /** The Ratis settings of a peer that differ from the defaults, with their reasons. */
 final class RatisSettings {
 
-    /** The largest event is the creation of a volume with 4,096 extents. */
+    /**
+     * The maximum size of a log entry. It must hold the largest event, which is the creation of a
+     * volume with 4,096 extents.
+     */
     static final SizeInBytes MAX_ENTRY_SIZE = SizeInBytes.valueOf("4MB");
 
     private RatisSettings() {}
@@ -40,7 +43,7 @@ final class RatisSettings {
     }
 
     private static void elections(RaftProperties p) {
-        // Shorter timeouts cause spurious elections on a busy machine.
+        // Shorter election timeouts cause spurious elections on a busy machine.
         RaftServerConfigKeys.Rpc.setTimeoutMin(p, millis(500));
         RaftServerConfigKeys.Rpc.setTimeoutMax(p, millis(1000));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(p, millis(500));
@@ -49,7 +52,7 @@ final class RatisSettings {
 
     private static void reads(RaftProperties p) {
         RaftServerConfigKeys.Read.setOption(p, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
-        // Saves a round trip to the followers while the lease is valid.
+        // While the leader's lease is valid, a read needs no round trip to the followers.
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(p, true);
         RaftServerConfigKeys.Read.setTimeout(p, millis(2000));
     }
@@ -60,18 +63,20 @@ final class RatisSettings {
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(p, 2);
         RaftServerConfigKeys.Log.setSegmentCacheSizeMax(p, SizeInBytes.valueOf("16MB"));
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(p, MAX_ENTRY_SIZE);
-        // Must be larger than the largest entry.
+        // The write buffer must be larger than the largest entry.
         RaftServerConfigKeys.Log.setWriteBufferSize(p, SizeInBytes.valueOf("5MB"));
         RaftServerConfigKeys.Log.setForceSyncNum(p, LogFile.MAX_UNSYNCED_ENTRIES);
         RaftServerConfigKeys.Write.setElementLimit(p, 1024);
         RaftServerConfigKeys.Write.setByteLimit(p, SizeInBytes.valueOf("16MB"));
-        // Clients do not repeat a call after its deadline.
+        // Cached replies can expire soon, because clients do not repeat a call after its deadline.
         RaftServerConfigKeys.RetryCache.setExpiryTime(
                 p, millis(2 * (int) RaftMetadataClient.DEFAULT_LIMIT.toMillis()));
-        // An extra entry for every commit index costs 40 % of the throughput, and is not needed.
+        // By default Ratis logs an extra entry for every new commit index. That costs 40 % of the
+        // throughput, and is not needed.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(p, false);
-        // If enabled, a follower that is still writing the first of several resent entries
-        // acknowledges all of them, and the leader counts copies that do not exist.
+        // With this setting enabled, a follower that is still writing the first of several resent
+        // entries would acknowledge all of them, and the leader would count copies that do not
+        // exist.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(p, false);
     }
 
@@ -83,9 +88,9 @@ final class RatisSettings {
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(p, true);
         RaftServerConfigKeys.Log.setPurgePreservationLogNum(p, config.keepEntries());
         RaftServerConfigKeys.Log.setPurgeGap(p, (int) Math.min(1024, config.snapshotEvery()));
-        // The only limit on a snapshot's sender: all these chunks may be in memory at once. Further
-        // chunks wait for replies. If the receiver is gone, they wait for the sum of the timeouts,
-        // 20 s.
+        // This is the only limit on the memory of a peer that sends a snapshot: this many chunks
+        // may be in flight at once. Further chunks wait for replies. If the receiver is gone, they
+        // wait for the sum of the timeouts, 20 s.
         GrpcConfigKeys.Server.setInstallSnapshotRequestElementLimit(p, 256);
         GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(p, millis(80));
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(p, SizeInBytes.valueOf("64KB"));

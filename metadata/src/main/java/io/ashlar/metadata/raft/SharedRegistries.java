@@ -23,8 +23,8 @@ import org.apache.ratis.util.TimeDuration;
 
 /**
  * Puts Ratis' metrics into the process's own registry, so that all metrics share one JMX domain.
- * Ratis loads this class as a service, once per process. Its own Dropwizard modules do not work
- * with the version that Ashlar uses.
+ * Ratis loads this class as a service, once per process. It replaces Ratis' own Dropwizard modules,
+ * which do not work with the Dropwizard version that Ashlar uses.
  */
 public final class SharedRegistries extends MetricRegistries {
 
@@ -112,7 +112,8 @@ public final class SharedRegistries extends MetricRegistries {
 
         @Override
         public Timekeeper timer(String metric) {
-            // The default reservoir would be the hottest code of an idle group.
+            // Use a uniform reservoir: the default one would use more CPU than anything else in an
+            // idle group.
             Timer timer = target.timer(name(metric), () -> new Timer(new UniformReservoir(128)));
             return () -> timer.time()::stop;
         }

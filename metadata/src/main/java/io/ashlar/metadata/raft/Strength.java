@@ -10,16 +10,16 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fault tolerance of a metadata group, which is available while more than half of its peers
- * are.
+ * The fault tolerance of a metadata group. The group is available while more than half of its peers
+ * can vote.
  *
  * @param peers the number of members
- * @param silent the members that do not count now, because they are unreachable or have an empty
+ * @param silent the members that cannot vote now, because they are unreachable or have an empty
  *     directory
  */
 public record Strength(int peers, List<HostPort> silent) {
 
-    /** Computes it from the peers' answers. */
+    /** Computes the fault tolerance from the peers' answers. */
     static Strength of(List<RaftPeer> peers, Map<HostPort, GroupInfo> infos) {
         return new Strength(
                 peers.size(),
@@ -36,7 +36,7 @@ public record Strength(int peers, List<HostPort> silent) {
                         && unavailable.role() == PeerState.Role.BUSY);
     }
 
-    /** Lists the members that do not count, for messages. */
+    /** Lists the members that cannot vote now, for messages. */
     String absent() {
         return silent.stream().map(HostPort::toString).collect(Collectors.joining(", "));
     }
@@ -46,7 +46,10 @@ public record Strength(int peers, List<HostPort> silent) {
         return (peers - 1) / 2 - silent.size();
     }
 
-    /** Returns a warning with its remedy if fault tolerance is reduced, or the size is even. */
+    /**
+     * Returns a warning with its remedy if fault tolerance is reduced, or if the group has an even
+     * number of peers.
+     */
     public Optional<String> risk() {
         if (peers == 1) {
             return Optional.of(

@@ -30,8 +30,9 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.AtomicFileOutputStream;
 
 /**
- * The directory of a stopped peer whose group has permanently lost its majority. {@link #goOnAlone}
- * turns the peer into a group of one, which new peers can then join.
+ * Recovers a metadata group that has permanently lost its majority, using the directory of one
+ * surviving peer, which must be stopped. {@link #goOnAlone} turns that peer into a group of one,
+ * which new peers can then join.
  */
 public final class SurvivingPeer implements AutoCloseable {
 
@@ -88,7 +89,8 @@ public final class SurvivingPeer implements AutoCloseable {
     }
 
     /**
-     * Returns the term of the last entry. The survivor with the highest term is the most recent.
+     * Returns the term of the last entry. Among several surviving peers, the one with the highest
+     * term has the most recent log.
      */
     public long lastTerm() {
         return end.getTerm();
@@ -109,11 +111,16 @@ public final class SurvivingPeer implements AutoCloseable {
         goOnAlone(Instant.now());
     }
 
-    /** Uses the clock, so the new generation also exceeds any that only servers have seen. */
+    /**
+     * Makes the peer the only member of its group. The new generation of terms is derived from the
+     * clock, so that it also exceeds any generation that storage servers have seen but this peer
+     * has not.
+     */
     void goOnAlone(Instant now) {
         try {
             new LogFiles(log, Disk.REAL).truncateAtDamage();
-            // The other peers may have committed entries that are discarded here.
+            // Clear the recorded commit indexes, because the other peers may have committed entries
+            // that are discarded here.
             DurableFile.replace(directory.owner().directory().resolve(KnownCommits.FILE), "");
             long next = Generation.termAfter(Math.max(term(), end.getTerm()));
             elect(log, Math.max(next, Generation.termAt(now)), address());
@@ -142,8 +149,8 @@ public final class SurvivingPeer implements AutoCloseable {
     /** Writes a configuration with this peer as the only member, after the entry {@code end}. */
     static void writeSinglePeerConfiguration(Path log, TermIndex end, HostPort address) {
         RaftPeer self = Group.of(List.of(address)).getPeers().iterator().next();
-        // Ratis uses the configuration with the highest index. It begins its term by logging that
-        // configuration again at the next index, which is this one.
+        // Ratis uses the configuration with the highest index. A new leader logs that configuration
+        // again as the first entry of its term, so it will get the index that is used here.
         LogEntryProto entry =
                 LogEntryProto.newBuilder()
                         .setTerm(end.getTerm())

@@ -100,7 +100,7 @@ final class BatchBytes implements Bytes, AutoCloseable {
     }
 
     void write() {
-        // The Raft log is the write-ahead log.
+        // RocksDB needs no write-ahead log of its own, because the Raft log serves as one.
         try (WriteOptions noWal = new WriteOptions().setDisableWAL(true)) {
             database.db().write(noWal, batch);
         } catch (RocksDBException e) {

@@ -44,15 +44,17 @@ import java.util.function.ToLongFunction;
 
 /**
  * The storage layout of a table: its column family, and the encoding of its keys and rows. Encoded
- * keys sort in the same order as their values.
+ * keys sort in the same order as the keys that they encode.
  *
  * <p>Tables added after the first version share the column family "default", and prefix their keys
- * with their name. An earlier version cannot open a database with an unknown column family, and
- * metadata peers send each other their databases.
+ * with the table's name. They cannot have their own column families, because metadata peers send
+ * each other their databases, and an earlier version cannot open a database with an unknown column
+ * family.
  *
- * @param number the index of its column family, from 1; 0 is "default"
- * @param keyBytes encodes a key, without the table's prefix
- * @param format the database format that storing a given row requires
+ * @param number the index of the table's column family: 0 for "default", and from 1 for the others
+ * @param keyBytes the function that encodes a key, without the table's prefix
+ * @param format the function that returns the lowest database format version that can store a given
+ *     row
  */
 record Column<K, V>(
         int number,
@@ -84,7 +86,10 @@ record Column<K, V>(
                     parser("volumes", Rows.VolumeRow.parser(), RowCodec::decode),
                     Column::formatOf);
 
-    /** The first version would drop a volume's publications, limits and key. */
+    /**
+     * Returns the database format that a volume's row requires. The first version would drop a
+     * volume's publications, limits and key, so it must not open a database that has any.
+     */
     private static long formatOf(VolumeRow row) {
         boolean plain =
                 row.publications().equals(Publications.NONE)

@@ -41,7 +41,8 @@ final class Database implements AutoCloseable {
 
     private Database(Path directory) throws RocksDBException {
         Cache cache = own(new LRUCache(CACHE_BYTES));
-        // Every insert is preceded by a lookup of a key that is in no file.
+        // A Bloom filter speeds up inserts, because each is preceded by a lookup of a key that is
+        // in no file.
         BloomFilter filter = own(new BloomFilter());
         ColumnFamilyOptions column =
                 own(new ColumnFamilyOptions())

@@ -20,9 +20,10 @@ import java.util.stream.Stream;
 import org.rocksdb.RocksDBException;
 
 /**
- * The working copy of a metadata peer's tables. It is always rebuilt from the newest checkpoint and
- * never reopened, because a database that was open during a crash holds an unknown part of the log.
- * Any thread may read. Reads and rebuilds exclude each other.
+ * The working copy of a metadata peer's tables. At each start it is rebuilt from the newest
+ * checkpoint. The previous working copy is never reopened, because after a crash it is not known
+ * which log entries it contains. Any thread may read. A lock keeps reads and rebuilds from running
+ * at the same time.
  */
 public final class LiveTables implements AutoCloseable {
 
@@ -44,8 +45,10 @@ public final class LiveTables implements AutoCloseable {
     /**
      * Creates unopened tables.
      *
-     * @param directory used only for these tables; a rebuild deletes its content
-     * @param damage called on the reading thread when a file turns out to be damaged
+     * @param directory a directory that is used only for these tables; a rebuild deletes its
+     *     content
+     * @param damage the listener that is called, on the reading thread, when a file turns out to be
+     *     damaged
      */
     public LiveTables(Path directory, Consumer<StorageException> damage) {
         this.directory = directory;
@@ -155,8 +158,8 @@ public final class LiveTables implements AutoCloseable {
                             new StorageException(
                                     ErrorCode.UNAVAILABLE, "the tables are not open")));
         } catch (StorageException e) {
-            // Only a RocksDB error means local damage. An intact row that cannot be decoded is the
-            // same on every peer.
+            // Only a RocksDB error means that this peer's files are damaged. A row that is intact
+            // but cannot be decoded would fail on every peer.
             if (e.code() == ErrorCode.CORRUPT && e.getCause() instanceof RocksDBException) {
                 damage.accept(e);
             }

@@ -9,8 +9,9 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
 /**
- * A scan of a key range with an upper bound. Without the bound, RocksDB would step over all
- * tombstones after the range, such as those of old cluster events, to find the next row.
+ * Scans a key range in RocksDB, with the end of the range set as the iterator's upper bound.
+ * Without that bound, RocksDB would search for the next row beyond the range, and step over all
+ * tombstones there, such as those of old cluster events.
  */
 final class Scan implements AutoCloseable {
     private final byte[] from;

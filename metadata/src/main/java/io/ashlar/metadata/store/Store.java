@@ -25,15 +25,19 @@ public final class Store implements AutoCloseable {
     static final int FIRST_FORMAT = 1;
 
     /**
-     * The format of tables that have ever had snapshots, or other rows that the first version would
-     * lose. That version must refuse them: it could delete a volume and leave its snapshots behind.
+     * The format of tables that have ever held snapshots, or other rows that the first version
+     * would lose. The first version must refuse to open such tables, because it could, for example,
+     * delete a volume and leave its snapshots behind.
      */
     static final int FORMAT = 2;
 
     static final byte[] FORMAT_KEY = Keys.text("format");
     private static final byte[] APPLIED_KEY = Keys.text("applied");
 
-    /** Like {@link #APPLIED_KEY}, for the indexes. A version without indexes does not update it. */
+    /**
+     * The key under which the last log entry that the indexes reflect is stored. A version without
+     * indexes updates only {@link #APPLIED_KEY}.
+     */
     private static final byte[] INDEXED_KEY = Keys.text("indexed");
 
     private final Database database;
@@ -151,7 +155,8 @@ public final class Store implements AutoCloseable {
     /**
      * Writes a durable copy of the current tables.
      *
-     * @param directory must not exist, and must be on the same file system
+     * @param directory the directory to create, which must not exist and must be on the same file
+     *     system as the tables
      */
     public void checkpoint(Path directory) {
         try (Checkpoint checkpoint = Checkpoint.create(database.db())) {

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/** A typed table on top of key-value storage. */
+/**
+ * Presents one table of the key-value storage with typed keys and rows, by encoding and decoding
+ * them.
+ */
 record StoredTable<K, V>(Column<K, V> column, Bytes bytes) implements Table<K, V> {
 
     @Override

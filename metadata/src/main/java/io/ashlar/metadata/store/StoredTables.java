@@ -35,7 +35,7 @@ import io.ashlar.metadata.table.Tables;
 import java.util.UUID;
 import java.util.function.Function;
 
-/** All mapping tables on top of key-value storage. */
+/** Presents the key-value storage as the complete set of mapping tables. */
 record StoredTables(
         Bytes bytes, Table<ServerId, ServerRow> servers, Table<DeviceId, DeviceRow> devices)
         implements Tables {

@@ -5,7 +5,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/** An empty, read-only table, for an implementation of {@link Tables} that predates the table. */
+/**
+ * An empty, read-only table. It is the default for tables that were added to {@link Tables} later,
+ * so that older implementations of that interface still work.
+ */
 final class AbsentTable<K, V> implements Table<K, V> {
     @Override
     public Optional<V> get(K key) {

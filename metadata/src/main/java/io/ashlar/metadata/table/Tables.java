@@ -29,7 +29,7 @@ import io.ashlar.metadata.model.VolumeExtent;
 import io.ashlar.metadata.model.VolumeRow;
 import java.util.UUID;
 
-/** The mapping tables in writable form, for applying an event. */
+/** The mapping tables in writable form, as the code that applies an event sees them. */
 public interface Tables extends TablesView {
 
     @Override

@@ -69,8 +69,9 @@ public interface TablesView {
 
     /**
      * The extents that may need work from the leader or a coordinator, with their volumes: an index
-     * over {@link #extents()}. An extent whose mirrors are all in sync and not retiring is absent,
-     * even if its servers are down. Work for a whole volume is listed under its first extent.
+     * over {@link #extents()}. An extent whose mirrors are all in sync and not retiring is not
+     * listed, even if its servers are down. Work for a whole volume is listed under its first
+     * extent.
      */
     TableView<ExtentId, VolumeId> unsettled();
 

@@ -15,9 +15,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Maintains the reference counts of parent snapshots. A deleted snapshot that clones still refer to
- * is only marked as deleted, and is removed with its last reference. A deleted volume is removed
- * with its last snapshot.
+ * Maintains the reference counts that clones hold on their parent snapshots. If a snapshot is
+ * deleted while clones refer to it, its row is only marked as deleted, and is removed when the last
+ * reference is dropped. Likewise, the row of a deleted volume is removed only when its last
+ * snapshot is removed.
  */
 final class CloneReferences {
 

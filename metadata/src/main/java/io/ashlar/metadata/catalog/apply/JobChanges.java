@@ -18,12 +18,15 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Applies the events of jobs and runners. A job has snapshots only while it is running, and it is
- * running only while its runner's row refers to it. An event that ends one of these three ends the
- * others atomically.
+ * Applies the events of backup jobs and of the runners that execute them. A run consists of three
+ * things in the tables: the job's running state, the reference to the job in its runner's row, and
+ * the job's temporary snapshots. An event that ends a run removes all three atomically.
  */
 final class JobChanges {
-    /** A job that loses its runner more often in a row may be the cause, so it then backs off. */
+    /**
+     * How many consecutive failures are retried at once when a job loses its runner. After that the
+     * job backs off, because it may itself be crashing the runners.
+     */
     private static final int IMMEDIATE_RETRIES = 2;
 
     private JobChanges() {}

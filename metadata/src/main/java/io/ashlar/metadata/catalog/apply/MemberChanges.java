@@ -59,11 +59,11 @@ final class MemberChanges {
             return Optional.empty();
         }
         // Entries at or above the new first sequence number describe records that were rolled back
-        // (H11).
+        // (hazard H11 in protocol.md).
         List<EpochStart> history = new ArrayList<>(row.history());
         history.removeIf(h -> h.firstSeq() >= a.firstSeq());
         // An epoch is activated only once. A second activation would reuse its (epoch, seq) pairs
-        // (H13).
+        // (hazard H13 in protocol.md).
         if (!history.isEmpty() && history.getLast().epoch() >= a.epoch()) {
             return Optional.empty();
         }
@@ -81,12 +81,12 @@ final class MemberChanges {
     }
 
     /**
-     * Bounds the epoch history, which mirrors also store. Two adjacent entries are merged into one
-     * with the later epoch and the earlier first sequence number. A mirror that left during the
-     * earlier epoch is then assumed to have none of it, so its resync copies a little more, and
-     * never too little.
+     * Bounds the length of the epoch history, which mirrors also store. Two adjacent entries are
+     * merged into one with the later epoch and the earlier first sequence number. A mirror that
+     * left during the earlier epoch is then assumed to have none of that epoch's writes. Its resync
+     * may copy more than necessary, but never too little.
      *
-     * <p>If all mirrors are in sync, none needs the oldest entries, and those are merged. Otherwise
+     * <p>If all mirrors are in sync, none needs the oldest entries, so those are merged. Otherwise
      * the epoch with the fewest writes is merged into its successor.
      */
     private static void mergeOldEpochs(List<EpochStart> history, boolean allInSync) {

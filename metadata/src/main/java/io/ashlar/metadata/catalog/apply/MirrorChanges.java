@@ -21,7 +21,8 @@ final class MirrorChanges {
     static ApplyResult planned(Tables tables, Event.MirrorsPlanned e) {
         Optional<ExtentRow> found =
                 tables.extents().get(e.extent()).filter(r -> r.planVersion() == e.planVersion());
-        // An in-sync mirror is never dropped: it may be the last with an acknowledged write (P6).
+        // An in-sync mirror is never dropped: it may be the last with an acknowledged write
+        // (guarantee P6 in protocol.md).
         if (found.isEmpty()
                 || !e.mirrors().containsAll(found.get().inSync())
                 || !Views.allDevicesExist(tables, e.added())

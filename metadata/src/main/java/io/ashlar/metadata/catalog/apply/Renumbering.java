@@ -14,11 +14,12 @@ import io.ashlar.metadata.model.SnapshotRow;
 import java.util.List;
 
 /**
- * Replaces the new ids in an event with those that are next when it is applied.
+ * Rewrites the ids that an event allocates, so that they are the next free ids at the time when the
+ * event is applied.
  *
  * <p>Concurrent commands are planned against the same tables and choose the same ids, so without
- * renumbering only the first would apply. An id below the planned counters refers to an existing
- * object, and is not changed.
+ * renumbering only the first of their events could be applied. An id that was already allocated
+ * when the event was planned refers to an existing object, and is not changed.
  */
 public final class Renumbering {
 
@@ -114,7 +115,7 @@ public final class Renumbering {
         return row.withId(volume(row.id()));
     }
 
-    /** All these extents are new. */
+    /** Renumbers the rows of extents. They are all new, so each is rebuilt in its initial state. */
     private List<ExtentRow> extents(List<ExtentRow> rows) {
         return rows.stream()
                 .map(row ->

@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Applies reports of flushed positions and of rollbacks. Neither changes an in-sync set (H3). */
+/**
+ * Applies two kinds of report: how far extents are flushed, and which mirrors were rolled back to
+ * an older state. Neither changes an in-sync set (hazard H3 in protocol.md).
+ */
 final class RollbackChanges {
     private RollbackChanges() {}
 

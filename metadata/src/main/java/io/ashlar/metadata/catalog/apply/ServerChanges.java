@@ -13,7 +13,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Applies the events of servers. They change server and device rows, and never an in-sync set (H3).
+ * Applies the events that concern servers, such as registration and session expiry. They change
+ * server and device rows, but never an in-sync set (hazard H3 in protocol.md).
  */
 final class ServerChanges {
 

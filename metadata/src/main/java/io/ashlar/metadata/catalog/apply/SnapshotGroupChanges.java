@@ -12,7 +12,10 @@ import io.ashlar.metadata.table.Tables;
 import java.util.List;
 import java.util.Optional;
 
-/** Applies the stages of a snapshot group, and the abandoning of planned snapshots. */
+/**
+ * Applies the events that advance a snapshot group to its next stage, or that abandon snapshots
+ * which are not taken yet.
+ */
 final class SnapshotGroupChanges {
 
     private SnapshotGroupChanges() {}

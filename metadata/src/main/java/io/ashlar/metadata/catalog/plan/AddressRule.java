@@ -10,8 +10,9 @@ import io.ashlar.metadata.table.TablesView;
 
 /**
  * Validates the address that a server advertises to the other servers. With an unreachable address
- * the server would count as alive and be assigned mirrors, but could serve none. Host names are not
- * resolved here: {@code Reachability} detects a bad name when other servers connect.
+ * the server would count as alive and be assigned mirrors, but could serve none of them. Host names
+ * are not resolved here: {@code Reachability} detects a bad name later, when other servers fail to
+ * connect.
  */
 final class AddressRule {
 
@@ -47,8 +48,8 @@ final class AddressRule {
                 .filter(other -> same(other.peerAddress(), address))
                 .findFirst()
                 .ifPresent(other -> {
-                    // Temporary: two servers that swap addresses can both register once their old
-                    // sessions expire.
+                    // This refusal is temporary, so two servers that swap addresses can both
+                    // register once their old sessions expire.
                     throw new Refusal(
                             ErrorCode.UNAVAILABLE,
                             "server '%s' advertises %s, which is the address of server '%s', and that server is alive: give each server its own address with --peer HOST:PORT"

@@ -80,8 +80,8 @@ final class ClonePlans {
                     ErrorCode.CONFLICT,
                     "volume '%s' is not in epoch %d any more".formatted(volume.name(), c.epoch()));
         }
-        // An out-of-sync mirror lacks the copied data. If an override promoted it, it would still
-        // need the parent.
+        // The clone is detached only when all its mirrors are in sync. An out-of-sync mirror lacks
+        // the copied data, so it would still need the parent if an override promoted it.
         boolean allInSync =
                 volume.extents().stream()
                         .map(id -> tables.extents().get(id).orElseThrow())

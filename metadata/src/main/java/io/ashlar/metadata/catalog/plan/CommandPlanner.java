@@ -31,8 +31,9 @@ public final class CommandPlanner {
     }
 
     /**
-     * Refuses an event that would halt an older metadata peer. Once an event of a feature level has
-     * been applied, all members are known to support that level, including those that are down.
+     * Refuses an event that would halt a metadata peer of an earlier version. Once any event of a
+     * feature level has been applied, all peers are known to support that level, including those
+     * that are down.
      */
     private static void checkFeatureLevel(Event event, TablesView tables, LeaderView leader) {
         if (event.level() <= tables.tally().level()) {

@@ -9,8 +9,9 @@ import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 
 /**
- * Prevents a copy of a server's machine from taking the identity of the running server, and a
- * replaced process from taking it back.
+ * Refuses the registration of a duplicate server process, such as one on a cloned virtual machine.
+ * The duplicate cannot register while the original is alive. If a duplicate has replaced the
+ * original, the original cannot register again, because its devices are then outdated.
  */
 final class DuplicateRule {
     private DuplicateRule() {}

@@ -27,9 +27,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** Plans the commands of jobs and runners. */
+/** Plans the commands for backup jobs and for the runners that execute them. */
 final class JobPlans {
-    /** This limit and the next bound the size of the answer that lists jobs and runners. */
+    /**
+     * The maximum number of jobs. Together with the limit on runners, it bounds the size of the
+     * answer that lists both.
+     */
     static final int MAX_JOBS = 1000;
 
     static final int MAX_RUNNERS = 256;
@@ -237,7 +240,10 @@ final class JobPlans {
         return job.volumes().stream().map(id -> Views.name(tables, id)).toList();
     }
 
-    /** A failure message may contain arbitrary text from a backup store. */
+    /**
+     * Reduces a failure message to one line, because it may contain arbitrary text from a backup
+     * store.
+     */
     private static String oneLine(String text) {
         String line = text.replaceAll("\\p{Cc}+", " ").strip();
         return line.codePointCount(0, line.length()) <= MAX_TEXT

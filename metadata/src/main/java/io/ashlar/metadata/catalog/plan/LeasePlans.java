@@ -50,9 +50,9 @@ final class LeasePlans {
     }
 
     /**
-     * Refuses a coordinator whose version lacks a feature that the volume uses. Without snapshots
-     * it would resync mirrors without their snapshots. Without publications it would admit every
-     * client. Without encryption it would store plaintext.
+     * Refuses a coordinator whose version lacks a feature that the volume uses. Without support for
+     * snapshots, it would resync mirrors without their snapshots. Without support for publications,
+     * it would admit every client. Without support for encryption, it would store plaintext.
      */
     private static void checkAbilities(
             TablesView tables, LeaderView leader, VolumeRow volume, ServerId server) {

@@ -11,9 +11,10 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * Turns a coordinator's in-sync set changes into events. Their preconditions are checked when they
- * are applied, not here: the answer must come from the log, or a resent proposal could be answered
- * out of order.
+ * Turns a coordinator's in-sync set changes into events. Their preconditions (lease epoch and set
+ * version) are not checked here, but when the events are applied. Every answer thus follows the
+ * order of the log. If the leader answered directly, it could answer a resent proposal out of
+ * order.
  */
 final class MemberPlans {
 

@@ -17,7 +17,8 @@ record NewExtents(List<ExtentRow> extents, List<LocationRow> locations) {
      * Places the extents of a volume, starting at an index.
      *
      * @param from the index of the first new extent
-     * @param next supplies the mirror ids; the extent ids are already in the volume's row
+     * @param next the counters from which the mirror ids are allocated; the extent ids are already
+     *     in the volume's row
      * @throws Refusal if there are too few servers, or they have too little capacity
      */
     static NewExtents from(int from, VolumeRow volume, Counters next, Placement placement) {

@@ -18,8 +18,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Plans operator overrides (P6). An override cannot be forced while an in-sync mirror is reachable,
- * because that mirror can serve the volume without data loss.
+ * Plans operator overrides, which replace an extent's in-sync set after its members are lost
+ * (guarantee P6 in protocol.md). An override cannot be forced while a reachable in-sync mirror can
+ * serve the volume without data loss.
  */
 final class OverridePlans {
 
@@ -85,8 +86,8 @@ final class OverridePlans {
 
     /**
      * Returns the new in-sync set. If the chosen mirror is out of sync or rolled back, it becomes
-     * the only member. If it is in sync, all reachable members stay. That case arises after a power
-     * loss, when they wait for a member that is lost.
+     * the only member. If it is in sync, all reachable members stay. The second case arises after a
+     * power loss, when the takeover waits for an in-sync mirror that is permanently lost.
      */
     private static List<MirrorId> kept(TablesView tables, ExtentRow row, MirrorId chosen) {
         if (!row.mirrors().contains(chosen)) {

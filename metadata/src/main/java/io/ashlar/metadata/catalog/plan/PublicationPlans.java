@@ -16,7 +16,10 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Optional;
 
-/** Plans publications, which restrict a volume to certain nodes. */
+/**
+ * Plans the commands that publish a volume to a node, or revoke that. A published volume may be
+ * used only by the nodes (client machines) that it is published to.
+ */
 final class PublicationPlans {
 
     private static final int MAX_NODE_NAME = 256;

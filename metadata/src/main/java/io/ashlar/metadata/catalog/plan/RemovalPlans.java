@@ -21,8 +21,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Plans the permanent removal of servers and devices. A removal cannot be forced while they have
- * mirrors, because an operator may need those for recovery.
+ * Plans the permanent removal of servers and devices. A server or device that still has mirrors
+ * cannot be removed, even by force, because an operator may need those mirrors for recovery.
  */
 final class RemovalPlans {
 

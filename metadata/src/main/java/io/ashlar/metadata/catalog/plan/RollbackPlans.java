@@ -13,7 +13,10 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 
-/** Plans reports of flushed positions and of rollbacks (protocol.md, "Rolled-back servers"). */
+/**
+ * Plans the commands that report how far extents are flushed, and which mirrors were rolled back to
+ * an older state (protocol.md, "Rolled-back servers").
+ */
 final class RollbackPlans {
 
     private RollbackPlans() {}
@@ -30,7 +33,8 @@ final class RollbackPlans {
     }
 
     /**
-     * Only the registered process may report, because a refused copy of a server has outdated data.
+     * Plans a rollback report. Only the server's registered process may send one, because a
+     * duplicate process whose registration was refused has outdated data.
      */
     static Decision reportRollback(TablesView tables, Command.ReportRollback c) {
         checkSize(c.mirrors(), RollbackRule.MAX_ITEMS);

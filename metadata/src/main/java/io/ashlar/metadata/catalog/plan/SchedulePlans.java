@@ -103,8 +103,9 @@ final class SchedulePlans {
     }
 
     /**
-     * All schedules of a volume must fit its snapshot limit together. Each needs one extra slot,
-     * because it takes a new snapshot before it deletes the oldest.
+     * Checks that the snapshots of all schedules of a volume together stay within the volume's
+     * snapshot limit. Each schedule needs room for one extra snapshot, because it takes a new one
+     * before it deletes the oldest.
      */
     private static void checkKeep(
             TablesView tables,

@@ -171,8 +171,8 @@ public final class SnapshotPlans {
     }
 
     /**
-     * Requires every live server to support a feature. Any of them may later store a mirror of the
-     * volume, and would lose data that it does not understand.
+     * Requires every live server to support a feature. Any server may later store a mirror of the
+     * volume, and one without the feature would lose the data that it does not understand.
      */
     static void checkServers(
             TablesView tables, Map<ServerId, ServerReport> reports, int ability, String what) {
@@ -235,9 +235,10 @@ public final class SnapshotPlans {
     }
 
     /**
-     * A snapshot has the volume's size in the epoch that took it. With the planned size it would
-     * hide writes before its snapshot point, and no later list of changes would include them
-     * either.
+     * Plans the completion of a snapshot whose volume has grown since the snapshot was planned. The
+     * snapshot gets the size that the volume had in the epoch that took it. With the smaller,
+     * planned size, it would omit earlier writes to the added range, and no later list of changed
+     * blocks would include those writes either.
      */
     private static Decision takenAfterGrowth(
             TablesView tables,
@@ -245,8 +246,9 @@ public final class SnapshotPlans {
             VolumeRow volume,
             SnapshotRow row,
             Command.SnapshotTaken c) {
-        // The tables do not record which size an epoch served if the volume changed during it. That
-        // epoch is about to end, and the next one takes the snapshot.
+        // If the volume changed during this epoch, the tables do not show which size its
+        // coordinator is using. The epoch is about to end anyway, so the next epoch takes the
+        // snapshot.
         if (volume.grownIn() == c.epoch() || c.cuts().size() != volume.extents().size()) {
             throw new Refusal(
                     ErrorCode.CONFLICT,

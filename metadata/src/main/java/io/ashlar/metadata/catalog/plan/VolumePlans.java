@@ -38,7 +38,8 @@ final class VolumePlans {
     static final long MAX_EXTENT = 16L << 30;
 
     /**
-     * Bounds the size of an event, an answer and a takeover. With default extents this is 64 TiB.
+     * The maximum number of extents of a volume, which bounds the size of an event, an answer and a
+     * takeover. With the default extent size, it allows volumes of 64 TiB.
      */
     static final int MAX_EXTENTS = 4096;
 

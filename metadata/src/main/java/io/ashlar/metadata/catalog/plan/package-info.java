@@ -1,8 +1,9 @@
 /**
  * Validates commands and turns them into events, on the leader only.
  *
- * <p>All policy decisions are made here: limits, placement and error messages. They may change
- * between versions, because the log carries only their results. Nothing here writes to the tables.
+ * <p>All policy decisions are made here: limits, placement and error messages. The policy may
+ * differ between versions, because the log carries only the resulting events. Nothing here writes
+ * to the tables.
  */
 @Internal
 @NullMarked

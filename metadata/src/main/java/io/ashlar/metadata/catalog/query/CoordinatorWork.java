@@ -21,9 +21,10 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Finds volumes with pending work for a coordinator: a resync, a mirror move, an override, a
- * planned snapshot, or a copy from a parent snapshot. Such a volume either needs a coordinator, or
- * its coordinator must read its rows again.
+ * Finds volumes with pending work for a coordinator: a resync, a mirror move, an operator's
+ * override, a planned snapshot, or a copy from a parent snapshot. If such a volume has no
+ * coordinator, a server must take it over. Otherwise its coordinator must reread the volume's rows
+ * to learn of the work.
  */
 public final class CoordinatorWork {
 
@@ -88,7 +89,8 @@ public final class CoordinatorWork {
                 snapshotting.contains(volume.id()) || Views.mustCopyFromParent(tables, volume);
         for (ExtentId id : volume.extents()) {
             ExtentRow extent = tables.extents().get(id).orElseThrow();
-            // Only a reachable mirror counts. Otherwise takeovers would repeat without progress.
+            // An out-of-sync mirror counts as work only if it is reachable. Otherwise the volume
+            // would be taken over again and again without progress.
             boolean work =
                     requested
                             || extent.overridden()
@@ -142,9 +144,9 @@ public final class CoordinatorWork {
     }
 
     /**
-     * Returns the volumes whose rows {@code server}, their coordinator, must read again. A mirror
-     * moves, a snapshot is planned, the volume was changed or deleted, or it must copy its parent's
-     * data.
+     * Returns the volumes whose rows their coordinator, {@code server}, must read again. That is
+     * the case if a mirror is moving, a snapshot is planned, the volume was changed or deleted, or
+     * the volume must copy its parent's data.
      */
     public static List<VolumeRow> replanned(TablesView tables, ServerId server) {
         Set<VolumeId> snapshotting = withPlannedSnapshots(tables);

@@ -11,8 +11,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Counts the usable mirrors of volumes. The in-sync set changes only on a write, so a mirror of an
- * idle volume stays in it while its server is down. Such a mirror does not count as reachable.
+ * Counts the in-sync and the reachable mirrors of volumes. The two counts can differ: a mirror
+ * leaves the in-sync set only when it misses a write, so a mirror of an idle volume stays in sync
+ * while its server is down.
  */
 final class Health {
 

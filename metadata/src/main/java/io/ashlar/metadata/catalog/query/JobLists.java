@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Answers queries about jobs, and lists their problems. */
+/** Answers queries about backup jobs, and lists the problems of those jobs. */
 public final class JobLists {
     private JobLists() {}
 
@@ -42,7 +42,8 @@ public final class JobLists {
     }
 
     /**
-     * Reports a missing runner, and each volume whose scheduled backup has failed or is overdue.
+     * Reports a problem if no runner is alive, and one for each volume whose scheduled backup has
+     * failed or is overdue.
      */
     public static List<Problem> problems(TablesView tables, long now) {
         List<JobRow> jobs = tables.jobs().rows();

@@ -38,8 +38,8 @@ public final class MirrorLists {
 
     public static Answer answer(TablesView tables, Query.ListMirrors q) {
         if (tables.servers().get(q.server()).isEmpty()) {
-            // Not an empty list: the server may belong to another cluster, and would delete its
-            // mirrors.
+            // Reject an unknown server instead of sending an empty list. It may belong to another
+            // cluster, and would delete all its mirrors.
             return new Answer.Rejected(ErrorCode.NOT_FOUND, "no server '" + q.server() + "'");
         }
         ClusterRow cluster = tables.cluster();
@@ -78,7 +78,10 @@ public final class MirrorLists {
         return mirrors;
     }
 
-    /** Skips over volumes without snapshots, which are the majority on most servers. */
+    /**
+     * Returns the snapshots of these volumes. The scan jumps over volumes without snapshots, which
+     * are the majority on most servers.
+     */
     private static Map<VolumeId, Set<SnapshotId>> snapshots(
             TablesView tables, Collection<VolumeId> volumes) {
         TreeSet<VolumeId> sorted = new TreeSet<>(volumes);

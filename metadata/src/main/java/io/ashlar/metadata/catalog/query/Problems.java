@@ -193,8 +193,9 @@ public final class Problems {
     }
 
     /**
-     * Whether the fault more likely lies with the reporting server: it is cut off itself, or the
-     * failure is mutual and fewer servers reach the reporting one.
+     * Whether a failed connection is more likely the fault of the reporting server. That is the
+     * case if the reporting server is cut off itself, or if the connection fails in both directions
+     * and fewer servers can reach the reporting server than the other one.
      */
     private boolean isAtFault(ServerId from, ServerId other) {
         if (leader.cutOff().contains(from) != leader.cutOff().contains(other)) {
@@ -268,7 +269,7 @@ public final class Problems {
         return placed;
     }
 
-    /** Returns the servers of an extent's mirrors that are not draining. */
+    /** Returns the servers that store a mirror of the extent and are not draining. */
     private Set<ServerId> staying(ExtentRow extent) {
         return extent.mirrors().stream()
                 .map(mirror -> tables.locations().get(mirror).orElseThrow().server())

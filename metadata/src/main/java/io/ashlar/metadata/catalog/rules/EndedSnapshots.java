@@ -9,13 +9,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A ring buffer of the most recently removed snapshots, so that servers learn of a deletion without
- * listing all remaining snapshots. A metadata peer of an earlier version counts deletions without
- * recording them, so every row carries its number, and readers check it.
+ * A ring buffer of the most recently removed snapshots, so that servers can learn of a deletion
+ * without listing all remaining snapshots. The buffer may have gaps, because a metadata peer of an
+ * earlier version counts deletions without recording them. Every row therefore carries the sequence
+ * number of its deletion, from which readers detect a gap.
  */
 public final class EndedSnapshots {
 
-    /** Enough for 100 deletions per second between two full listings by a server. */
+    /**
+     * The size of the ring buffer. It is enough for 100 deletions per second during the time
+     * between two full listings by a server.
+     */
     public static final int CAPACITY = 16_384;
 
     private EndedSnapshots() {}

@@ -9,7 +9,10 @@ import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 import java.util.Optional;
 
-/** Checks on jobs that the planner, the applier and queries must make in the same way. */
+/**
+ * Checks on backup jobs that the planner, the applier and queries share, so that they all get the
+ * same result.
+ */
 public final class JobRule {
 
     private JobRule() {}

@@ -42,7 +42,10 @@ public final class KeyHolders {
         }
     }
 
-    /** Refuses a rewrap if a live server has the current master key but not the new one. */
+    /**
+     * Refuses to wrap a volume key with another master key if a live server has the current master
+     * key but not the new one.
+     */
     public static void checkRewrap(
             TablesView tables,
             Map<ServerId, ServerReport> reports,

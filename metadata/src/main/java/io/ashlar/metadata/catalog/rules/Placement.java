@@ -27,7 +27,8 @@ import java.util.TreeSet;
  * space wins. An instance counts its own choices, so that the extents of one volume spread out.
  *
  * <p>Volumes are thin-provisioned, so a device can be allocated {@link #OVERCOMMIT} times its
- * capacity. Actual space is checked on each write, where a full device returns ENOSPC (P8).
+ * capacity. Actual space is checked on each write, where a full device returns ENOSPC (guarantee P8
+ * in protocol.md).
  */
 public final class Placement {
 

@@ -7,7 +7,10 @@ import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Optional;
 
-/** Checks on reports of flushed positions and rollbacks, shared by the planner and the applier. */
+/**
+ * Validates the reports of how far extents are flushed, and of which mirrors were rolled back. The
+ * planner and the applier share these checks.
+ */
 public final class RollbackRule {
 
     private RollbackRule() {}

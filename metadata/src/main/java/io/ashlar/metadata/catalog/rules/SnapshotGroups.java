@@ -14,12 +14,16 @@ import java.util.Optional;
 
 /**
  * The rules for snapshot groups, which capture several volumes at the same instant (protocol.md,
- * "Snapshots").
+ * "Snapshots"). The volumes' coordinators go through three steps:
  *
- * <p>Each coordinator first reports that it is ready. Once all are ready, each holds back its
- * volume's writes. Once all hold, each sets its snapshot point and releases the writes. A
- * coordinator that has started to hold either finishes or abandons the group, and never starts
- * over. This guarantees one instant at which all volumes were held.
+ * <ol>
+ *   <li>Each coordinator reports that it is ready.
+ *   <li>Once all are ready, each holds back its volume's writes, and reports that.
+ *   <li>Once all are holding back writes, each sets its snapshot point and releases the writes.
+ * </ol>
+ *
+ * <p>A coordinator that has reached step 2 either finishes or abandons the group, and never starts
+ * over. This guarantees that there is an instant at which the writes of all volumes were held back.
  */
 public final class SnapshotGroups {
 

@@ -55,7 +55,10 @@ public final class Views {
                 originCuts(tables, volume, snapshots));
     }
 
-    /** A clone and those of its snapshots that have a parent all have the same parent. */
+    /**
+     * Returns the snapshot points of the parent snapshot. There is at most one parent: a clone and
+     * its snapshots never have different parents.
+     */
     private static List<ExtentCut> originCuts(
             TablesView tables, VolumeRow volume, List<SnapshotRow> snapshots) {
         return volume.origin()

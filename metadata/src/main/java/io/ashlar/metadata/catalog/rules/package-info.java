@@ -1,6 +1,6 @@
 /**
- * Checks and lookups that the planner, the applier and queries share: placement, lease rules, key
- * holders and views of a volume.
+ * Checks and lookups that the planner, the applier and queries share: mirror placement, the rules
+ * for granting leases, which servers have which master keys, and lookups across the tables.
  *
  * <p>The applier calls some of these checks. Their results for given tables must never change, or
  * metadata peers of different versions would diverge.

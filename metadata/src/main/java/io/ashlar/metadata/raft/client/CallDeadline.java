@@ -10,17 +10,17 @@ import org.apache.ratis.retry.RetryPolicy;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * A retry policy that enforces the deadline of the current thread's call. Ratis consults its policy
- * on the calling thread but passes only an attempt count, so the deadline is thread-local. The
- * backoff grows with the time since the group last answered, because servers retry throughout an
- * outage and each attempt opens a connection.
+ * A Ratis retry policy that enforces the deadline of the current thread's call. The deadline is
+ * thread-local, because Ratis consults the policy on the calling thread but does not tell it which
+ * call is being retried. The backoff grows with the time since the group last answered, because
+ * storage servers keep retrying throughout an outage and each attempt opens a connection.
  */
 public final class CallDeadline implements RetryPolicy {
 
     private static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
     private static final long MAX_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** The backoff is the time without an answer, divided by this. */
+    /** The backoff is the time since the group stopped answering, divided by this number. */
     private static final int BACKOFF_DIVISOR = 16;
 
     private final long limitNanos;
@@ -68,7 +68,10 @@ public final class CallDeadline implements RetryPolicy {
         return silentSince.isPresent();
     }
 
-    /** Grows by a sixteenth with each retry: doubling would overshoot the end of an election. */
+    /**
+     * Returns the delay before the next attempt. It grows by a sixteenth with each retry. With
+     * doubling, clients would still be waiting long after an election has ended.
+     */
     Duration retryInterval() {
         long now = clock.getAsLong();
         return Duration.ofNanos(
@@ -86,8 +89,9 @@ public final class CallDeadline implements RetryPolicy {
     }
 
     /**
-     * Only the first redirect is followed without a pause, because peers may keep naming a dead
-     * leader. Ratis gives no cause when a peer has replied that it is not the leader, or not ready.
+     * Returns whether this is the first redirect of a call. Only that one is followed without a
+     * pause, because peers may keep naming a dead leader. A redirect is recognized by its missing
+     * cause: Ratis gives none when a peer has replied that it is not the leader, or not ready.
      */
     private static boolean isFirstRedirect(Event event) {
         return event.getAttemptCount() == 1 && event.getCause() == null;

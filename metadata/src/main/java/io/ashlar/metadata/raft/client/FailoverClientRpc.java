@@ -24,10 +24,10 @@ import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 
 /**
- * The client's transport, which can reach the group through any peer that it has ever seen. Ratis'
- * own client gives up at a peer that has not joined yet. It also keeps only the peers of the last
- * configuration that it was told, so after a period with a single peer it would never find the
- * others.
+ * The client's transport, which can reach the group through any peer that it has ever seen. It
+ * works around two limits of Ratis' own client. That client fails a call when it reaches a peer
+ * that has not joined the group yet. It also remembers only the peers of the latest configuration,
+ * so once the group has shrunk to a single peer, it would never find the other peers again.
  */
 public final class FailoverClientRpc implements RaftClientRpc {
 

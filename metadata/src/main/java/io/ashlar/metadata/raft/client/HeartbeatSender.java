@@ -23,19 +23,20 @@ import org.apache.ratis.util.MemoizedSupplier;
 
 /**
  * Sends a storage server's heartbeats on a {@link HeartbeatStream} to the peer that answered the
- * last one. A call through Ratis' client costs both ends twice as much CPU. That client is the
- * fallback for every heartbeat that is not answered here, and finds the leader. Thread-safe.
+ * previous heartbeat. The stream costs both ends half as much CPU as a call through Ratis' client.
+ * If a heartbeat gets no answer on the stream, the caller sends it through Ratis' client, which
+ * also finds the current leader. Thread-safe.
  */
 public final class HeartbeatSender implements AutoCloseable {
     /**
-     * A frozen leader adds this much to a failover, out of the session term that the new leader
-     * grants.
+     * How long to wait for an answer on the stream. If the leader is frozen, this delays the
+     * server's failover, and uses up part of the session timeout that the new leader grants.
      */
     public static final Duration TIMEOUT = Duration.ofMillis(100);
 
     /**
-     * The minimum wait before a new stream is opened; jitter adds up to as much again. Old versions
-     * refuse every stream, and a new leader is busy.
+     * The minimum wait before a new stream is opened; jitter may double it. The wait is long
+     * because old versions refuse every stream, and because a new leader is busy.
      */
     private static final long REOPEN_DELAY_NANOS = TimeUnit.SECONDS.toNanos(10);
 

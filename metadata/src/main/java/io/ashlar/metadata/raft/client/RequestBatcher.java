@@ -25,7 +25,10 @@ public final class RequestBatcher<T> {
     private final Function<List<T>, List<Reply>> call;
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** The first caller sends. Callers stay queued until their replies have arrived. */
+    /**
+     * The queue of callers, of which the first sends the batch. Callers stay queued until their
+     * replies have arrived.
+     */
     private final Deque<Caller> waiting = new ArrayDeque<>();
 
     private final class Caller {
@@ -33,7 +36,10 @@ public final class RequestBatcher<T> {
         final Condition turn = lock.newCondition();
         boolean released;
 
-        /** Set when the caller is released; empty if it must send its request alone. */
+        /**
+         * The reply, which is set when the caller is released; empty if the caller must send its
+         * request in a call of its own.
+         */
         Optional<Reply> reply = Optional.empty();
 
         Caller(T request) {
@@ -44,7 +50,8 @@ public final class RequestBatcher<T> {
     /**
      * Creates a batcher.
      *
-     * @param call sends a batch, and returns the replies to a non-empty prefix of it
+     * @param call the function that sends a batch, and returns the replies to its first one or more
+     *     requests
      */
     public RequestBatcher(Function<List<T>, List<Reply>> call) {
         this.call = call;
@@ -53,7 +60,8 @@ public final class RequestBatcher<T> {
     /**
      * Sends a request and waits for its reply.
      *
-     * @return empty if the caller must send the request alone; it may already have taken effect
+     * @return the reply, or empty if the caller must send the request again in a call of its own.
+     *     In that case the request may already have taken effect
      * @throws StorageException if this caller sent the batch and that call failed
      */
     public Optional<Reply> send(T request) {
@@ -87,9 +95,10 @@ public final class RequestBatcher<T> {
     }
 
     /**
-     * Releases the callers that have a reply. If the call failed, it releases all callers, which
-     * would otherwise wait for each other's deadlines in turn. It does the same if the leader
-     * answered only one request of a batch, because separate calls then run concurrently.
+     * Releases the callers that have a reply. In two cases it releases all other callers too, so
+     * that they send their requests in separate, concurrent calls. If the call failed, they would
+     * otherwise time out one after another. If the leader answered only one request of a batch,
+     * batching would only serialize the requests.
      */
     private void release(int sent, List<Reply> replies) {
         lock.lock();
@@ -111,8 +120,9 @@ public final class RequestBatcher<T> {
 
     /**
      * Returns whether a command may be batched. Peers do not cache the replies to a batch, so its
-     * commands are planned again if the reply is lost. That must be harmless. A deletion by name,
-     * for example, could hit a new volume with the same name.
+     * commands are planned again if the reply is lost. Only commands for which that is harmless are
+     * batched. A repeated deletion by name, for example, could delete a new volume with the same
+     * name.
      */
     public static boolean accepts(Command command) {
         return command instanceof Command.CreateVolume
@@ -121,8 +131,8 @@ public final class RequestBatcher<T> {
     }
 
     /**
-     * Returns whether a query may be batched. Hundreds of single-volume queries arrive together
-     * when a server fails.
+     * Returns whether a query may be batched. Only queries for a single volume are, because
+     * hundreds of them arrive together when a server fails.
      */
     public static boolean accepts(Ask ask) {
         return switch (ask) {

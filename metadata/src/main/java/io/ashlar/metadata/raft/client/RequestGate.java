@@ -14,11 +14,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds the load that one client puts on the metadata group, however many threads call it. At most
- * {@link #MAX_IN_FLIGHT} calls are in flight. While the group does not answer, all callers share
- * one retry interval: they take turns, and the first answer releases them all. A call whose time
- * limit passes while it waits is not sent. Thread-safe.
+ * {@link #MAX_IN_FLIGHT} calls are in flight. While the group does not answer, the callers take
+ * turns, so that only one attempt is made per retry interval. As soon as any call is answered, all
+ * waiting callers proceed. A call whose deadline passes while it waits is not sent. Thread-safe.
  *
- * <p>Retries wait in the retry policy, because Ratis chooses the peer only after consulting it.
+ * <p>A retry waits for its turn inside the retry policy. Ratis chooses a peer only after the policy
+ * has returned, so the choice is not outdated by the wait.
  */
 public final class RequestGate implements RetryPolicy {
 
@@ -39,11 +40,20 @@ public final class RequestGate implements RetryPolicy {
 
     /** Which limits apply to a call. */
     public enum Kind {
-        /** Takes a slot, and shares the retry interval. */
+        /**
+         * The call counts towards the limit on calls in flight, and takes turns with other calls
+         * while the group does not answer.
+         */
         ORDINARY,
-        /** Takes no slot, because the calls that it waits for may need one. */
+        /**
+         * The call does not count towards the limit on calls in flight, because it could otherwise
+         * block the calls that it is waiting for.
+         */
         LONG_POLL,
-        /** Waits for no other call. A server has one in flight, and its session depends on it. */
+        /**
+         * The call never waits for other calls. A server has only one heartbeat in flight, and its
+         * session depends on it.
+         */
         HEARTBEAT
     }
 
@@ -114,7 +124,7 @@ public final class RequestGate implements RetryPolicy {
         }
     }
 
-    /** Returns false if this thread's deadline passed first. */
+    /** Waits until this thread may make an attempt. Returns false if its deadline passed first. */
     private boolean awaitTurn() throws InterruptedException {
         if (isOpen() || current.get() == Kind.HEARTBEAT) {
             return true;

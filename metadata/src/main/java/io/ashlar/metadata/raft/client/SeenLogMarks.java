@@ -30,9 +30,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The newest committed log entry that a storage server has seen, for each cluster that it has
- * contacted. Every request carries these marks to the leader's {@code RollbackCheck}. They are
- * saved within a second, and when the server stops. Thread-safe.
+ * Records the newest committed log entry that a storage server has seen, for each cluster that it
+ * has contacted. Every request carries the identifiers of these entries (log marks), so that the
+ * leader's {@code RollbackCheck} can detect that the group has lost an entry. The marks are saved
+ * to disk within a second of a change, and when the server stops. Thread-safe.
  */
 public final class SeenLogMarks implements AutoCloseable {
 
@@ -143,7 +144,8 @@ public final class SeenLogMarks implements AutoCloseable {
                     failedSaves = 0;
                 }
             } catch (IOException e) {
-                // Not on the first failure: a new server has yet to create its directory.
+                // The first failure is not logged, because a new server may not have created its
+                // directory yet.
                 if (++failedSaves == 2) {
                     LOG.warn("cannot write {}, will retry: {}", file, Reason.of(e));
                 }
@@ -171,7 +173,7 @@ public final class SeenLogMarks implements AutoCloseable {
                 + "\n";
     }
 
-    /** Saves a last time. */
+    /** Saves the marks a last time. */
     @Override
     public void close() {
         synchronized (saving) {

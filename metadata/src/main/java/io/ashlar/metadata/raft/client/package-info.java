@@ -1,8 +1,8 @@
 /**
- * The parts of {@code RaftMetadataClient}: finding the leader, deadlines, retry backoff, the limit
- * on calls in flight, request batching, the heartbeat stream, and the record by which a storage
- * server detects a rolled-back group. Calls block the caller's thread. This package depends on none
- * of the peer's code.
+ * The building blocks of {@code RaftMetadataClient}. They find the leader, enforce deadlines, back
+ * off between retries, limit and batch calls, and stream heartbeats. They also record the newest
+ * log entry that a storage server has seen, to detect a rolled-back group. Calls block the caller's
+ * thread. This package does not depend on the code that runs a metadata peer.
  */
 @Internal
 @NullMarked

@@ -12,16 +12,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the leader's {@link Agenda}, the pending work of each storage server, up to date. A pass
- * over many degraded volumes takes long, so it runs on its own thread and does not delay session
- * checks. Each pass is followed by a pause four times as long, which limits it to a fifth of a
- * core. Thread-safe.
+ * Keeps the leader's {@link Agenda}, the pending work of each storage server, up to date.
+ * Recomputing it is slow when many volumes are degraded, so this runs on its own thread and does
+ * not delay session checks. Each computation is followed by a pause four times as long, which
+ * limits the thread to a fifth of a core. Thread-safe.
  */
 public final class AgendaUpdater implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AgendaUpdater.class);
     private static final int PAUSE_FACTOR = 4;
 
-    /** Caps the pause: a pass may have been long only because the process was frozen. */
+    /**
+     * The longest pause between two passes. There is a limit because a pass may have taken long
+     * only because the process was frozen.
+     */
     private static final long MAX_PAUSE_NANOS = 2_000_000_000L;
 
     private final ExecutorService worker;

@@ -5,8 +5,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Times the polling loop of {@code LeaderDuties}. A leader polls 20 times per session term, and
- * runs its planners on every fifth poll. One thread polls; any thread may call {@link #wakeUp}.
+ * Times the polling loop of {@code LeaderDuties}. A leader polls 20 times per session timeout, and
+ * does its more expensive planning on every fifth poll. One thread polls; any thread may call
+ * {@link #wakeUp}.
  */
 public final class DutyTimer {
 

@@ -9,13 +9,16 @@ import java.util.Set;
 import java.util.SortedMap;
 
 /**
- * Decides what a peer logs about its group: the current leader, and unreachable peers. Each change
- * produces one line, and an outage shorter than {@link #GRACE_PERIOD} produces none. Does no I/O;
- * for one thread.
+ * Decides which messages a peer logs about its group: which peer is the leader, and which peers are
+ * unreachable. Each change produces one line, but an outage shorter than {@link #GRACE_PERIOD}
+ * produces none. It returns the lines instead of writing them. Not thread-safe.
  */
 public final class GroupEventLogger {
 
-    /** Longer than an ordinary election or restart. */
+    /**
+     * How long an outage must last before it is logged. This is longer than an ordinary election or
+     * restart.
+     */
     public static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
 
     /** A line for the peer's log. */
@@ -31,8 +34,9 @@ public final class GroupEventLogger {
      * Returns the lines for all changes since the last call.
      *
      * @param leads the current leader
-     * @param others whether each other peer answers this one; empty unless this peer is the leader
-     * @param now in nanoseconds
+     * @param others for each other peer, whether it answers this one; empty unless this peer is the
+     *     leader
+     * @param now the current time in nanoseconds
      */
     public List<Line> poll(Optional<String> leads, SortedMap<String, Boolean> others, long now) {
         List<Line> lines = new ArrayList<>();

@@ -9,18 +9,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Proposes the commands that the leader itself finds due. Every poll finds a command again until it
- * is applied, and a thousand sessions may expire or return at once. So a command in flight is not
- * repeated, and session changes are batched. For one thread.
+ * Proposes the commands that the leader generates itself, such as session expiries. Each poll
+ * generates a command again until it has been applied, so this class skips commands that are
+ * already in flight. It also batches session changes, because a thousand sessions may expire or be
+ * restored at once. Not thread-safe.
  */
 public final class LeaderCommands {
     /**
-     * Up to this many session changes go in separate calls, because an entry holds only one event
-     * until all peers support batches.
+     * The session changes of one poll are spread over at most this many calls. A single call is not
+     * enough: until all peers support batches, each call gets only one event into the log.
      */
     static final int MAX_SESSION_CALLS = 16;
 
-    /** Ratis may drop a request without completing its future. */
+    /**
+     * How long a command counts as in flight at most. Ratis may drop a request without completing
+     * its future.
+     */
     private static final long TIMEOUT_SECONDS = 2;
 
     private final Function<List<Command>, CompletableFuture<?>> call;

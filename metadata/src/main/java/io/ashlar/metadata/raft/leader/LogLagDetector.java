@@ -1,8 +1,8 @@
 package io.ashlar.metadata.raft.leader;
 
 /**
- * Detects log entries that wait too long for their next step, such as being written or applied. For
- * one thread; time is passed in, as nanoseconds of a monotonic clock.
+ * Detects log entries that wait too long for their next step, such as being written or applied. Not
+ * thread-safe. The caller supplies the time, as nanoseconds of a monotonic clock.
  */
 public final class LogLagDetector {
 

@@ -13,9 +13,9 @@ import java.util.function.Function;
 
 /**
  * Tracks the feature level ({@link Event#level()}) that each peer reports. A peer halts at an event
- * that it does not know, so the leader must not write one. A report stays valid until the next one,
- * even while the peer is unreachable. Peers are queried every 10 s, or every second if they are
- * silent or below this version's level. Thread-safe; queries run on the executor.
+ * above its level, so the leader must not write such an event. A report stays valid until the next
+ * one, even while the peer is unreachable. A peer is queried every 10 s, or every second if it does
+ * not answer or its level is below this version's. Thread-safe; queries run on the executor.
  */
 public final class PeerFeatureLevels {
 
@@ -42,8 +42,9 @@ public final class PeerFeatureLevels {
     /**
      * Creates an instance that knows no levels yet.
      *
-     * @param ask queries a peer's level; empty if it does not answer
-     * @param executor runs the queries, which may block
+     * @param ask the function that queries a peer's level, and returns empty if the peer does not
+     *     answer
+     * @param executor the executor for the queries, which may block
      */
     public PeerFeatureLevels(Function<HostPort, OptionalInt> ask, Executor executor) {
 
@@ -74,7 +75,10 @@ public final class PeerFeatureLevels {
         reports.computeIfPresent(member, (_, last) -> new LastReport(level, last.at(), true));
     }
 
-    /** Returns a peer's level, or 1, which all versions support, until it has answered. */
+    /**
+     * Returns a peer's feature level. Until the peer has answered, the result is 1, which all
+     * versions support.
+     */
     public synchronized int of(HostPort member) {
         return Optional.ofNullable(reports.get(member)).map(LastReport::level).orElse(1);
     }

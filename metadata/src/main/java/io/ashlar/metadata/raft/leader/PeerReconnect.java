@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reconnects to a peer as soon as it listens again. gRPC's reconnect backoff grows to two minutes.
- * Vote requests would fail for that long, so a group would stay without a leader after its majority
- * has returned. For one thread.
+ * Reconnects to a restarted peer as soon as it listens again. Without this, gRPC's reconnect
+ * backoff, which grows to two minutes, would make vote requests fail for that long. The group would
+ * then stay without a leader although a majority is running again. Not thread-safe.
  */
 public final class PeerReconnect {
 
@@ -35,7 +35,8 @@ public final class PeerReconnect {
      * @param others the current other members of the group
      * @param hasLeader whether this peer knows a leader
      * @param listens whether a peer accepts connections
-     * @param reconnect makes Ratis drop its connection to a peer, which resets the backoff
+     * @param reconnect the action that makes Ratis drop its connection to a peer, which resets the
+     *     backoff
      */
     public PeerReconnect(
             Supplier<List<HostPort>> others,

@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Logs each problem of a server or backup schedule when it appears, and again when it is resolved.
- * For one thread.
+ * Not thread-safe.
  */
 public final class ProblemLogger {
 

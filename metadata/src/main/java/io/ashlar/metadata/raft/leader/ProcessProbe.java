@@ -17,12 +17,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects quickly that a storage server's process has exited, because its port then refuses
- * connections. A frozen process still accepts them and a dead machine does not answer, so those two
- * cases are left to the session timeout.
+ * Detects that a storage server's process has exited, without waiting for its session to expire. It
+ * connects to the server's port, which refuses connections once the process is gone. A frozen
+ * process still accepts connections and a dead machine does not answer at all, so those two cases
+ * are left to the session timeout.
  *
- * <p>A refusal counts only if the same process has accepted a connection before, because a firewall
- * may refuse too. Thread-safe; probes run on the executor.
+ * <p>A refused connection counts only if the same process has accepted a probe before, because a
+ * firewall may also refuse connections. Thread-safe; probes run on the executor.
  */
 public final class ProcessProbe {
 
@@ -36,7 +37,10 @@ public final class ProcessProbe {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessProbe.class);
     private static final int CONNECT_MILLIS = 200;
 
-    /** The port of one process. {@code open} is also false while a probe is in flight. */
+    /**
+     * The probe state of one server process. {@code open} says whether its port accepted this
+     * peer's first probe. It is also false while a probe is in flight.
+     */
     private record Port(long nonce, boolean open) {}
 
     private final Function<HostPort, Result> connector;
@@ -46,8 +50,8 @@ public final class ProcessProbe {
     /**
      * Creates a probe.
      *
-     * @param connector attempts one connection
-     * @param executor runs the attempts, which may block
+     * @param connector the function that attempts one connection
+     * @param executor the executor for the attempts, which may block
      */
     public ProcessProbe(Function<HostPort, Result> connector, Executor executor) {
         this.connector = connector;

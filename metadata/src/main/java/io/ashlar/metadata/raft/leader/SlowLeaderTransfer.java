@@ -17,9 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers leadership away from a peer whose disk is slow. A leader commits only entries that are
- * on its own disk, however many followers have them, and replies only after applying them. For one
- * thread; time is passed in, as nanoseconds of a monotonic clock.
+ * Transfers leadership away from a peer whose disk is slow. Such a leader slows every change,
+ * because it commits an entry only once the entry is on its own disk, however many followers have
+ * it, and replies only after applying it. Not thread-safe. The caller supplies the time, as
+ * nanoseconds of a monotonic clock.
  */
 public final class SlowLeaderTransfer {
 
@@ -28,10 +29,13 @@ public final class SlowLeaderTransfer {
     /** How long an entry may wait to be written, or to be applied. */
     private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** Limits the rate of transfers when all disks are slow. */
+    /**
+     * The minimum time between two transfers, so that leadership does not keep moving when all
+     * disks are slow.
+     */
     private static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** Short, because changes wait during a transfer. */
+    /** The timeout of a transfer. It is short, because all changes wait during a transfer. */
     private static final long HANDOVER_MILLIS = 1000;
 
     private final String peer;
@@ -82,7 +86,8 @@ public final class SlowLeaderTransfer {
                         now,
                         RaftPeerId.valueOf(next.get().peer.getId()),
                         HANDOVER_MILLIS);
-        // On another thread: Ratis holds a lock for as long as its write queue is full.
+        // Use another thread, because the transfer needs a lock that Ratis holds for as long as its
+        // write queue is full.
         Thread.startVirtualThread(() -> handOver(server, request));
     }
 

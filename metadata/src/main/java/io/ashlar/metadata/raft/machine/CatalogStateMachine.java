@@ -49,10 +49,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Ratis state machine that replicates the catalog. The leader plans a command when it arrives
- * ({@link #startTransaction}), the log carries the resulting event, and every peer applies it
- * ({@link #applyTransaction}). Ratis' single updater thread applies entries and takes snapshots.
- * Queries may run on any thread.
+ * The Ratis state machine that replicates the mapping tables. When a command arrives, the leader
+ * turns it into an event ({@link #startTransaction}). The log carries that event, and every peer
+ * applies it ({@link #applyTransaction}). Ratis' single updater thread applies entries and takes
+ * snapshots. Queries may run on any thread.
  */
 public final class CatalogStateMachine extends BaseStateMachine {
 
@@ -79,8 +79,9 @@ public final class CatalogStateMachine extends BaseStateMachine {
     /**
      * Creates a state machine whose tables are below the peer's directory.
      *
-     * @param halt stops the peer, with a reason and a cause
-     * @param unchanged creates the exception that tells a client that its command changes nothing
+     * @param halt the action that stops the peer, given a reason and a cause
+     * @param unchanged the factory of the exception that tells a client that its command changes
+     *     nothing
      */
     public CatalogStateMachine(
             Path directory,
@@ -173,7 +174,8 @@ public final class CatalogStateMachine extends BaseStateMachine {
 
     @Override
     public long takeSnapshot() throws IOException {
-        // Every failure must be thrown: a returned index lets Ratis purge the log up to it.
+        // Every failure must be thrown. If this method returns an index, Ratis purges the log up to
+        // that index.
         TermIndex entry = getLastAppliedTermIndex();
         long began = System.nanoTime();
         Path next = checkpoints.begin(entry);
@@ -193,9 +195,10 @@ public final class CatalogStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Verifies the table files, which the next start and new peers get through the snapshot. It
-     * reads all of them, so it runs on a separate thread. If a file is damaged, this peer halts,
-     * and another leader sends its own snapshot.
+     * Verifies the checksums of the table files. Snapshots share these files, so damage would reach
+     * this peer's next start and any new peer. The check reads all files, so it runs on a separate
+     * thread. If a file is damaged, this peer halts, and another leader can then send its own
+     * snapshot.
      */
     private void verify() {
         try {
@@ -221,8 +224,9 @@ public final class CatalogStateMachine extends BaseStateMachine {
                                                 BatchCodec.ofEvents(entry.events())))
                                 .setStateMachineContext(entry)
                                 .build())
-                // Nothing to log. The plan may rest on the stale tables of a deposed leader, so the
-                // client asks for the answer again with a linearizable read.
+                // The command changes nothing, so no entry is logged. That conclusion may be based
+                // on the stale tables of a deposed leader, so the client asks for the answer again
+                // with a linearizable read.
                 .orElseGet(() -> transaction.build().setException(unchanged.get()));
     }
 
@@ -264,7 +268,7 @@ public final class CatalogStateMachine extends BaseStateMachine {
             replay.applied(events.size());
             return CompletableFuture.completedFuture(replyTo(transaction, outcomes));
         } catch (RuntimeException e) {
-            // Ratis would log the exception and skip this entry.
+            // Halt, because Ratis would only log the exception and skip this entry.
             halt.accept("log entry " + applied + " cannot be applied", e);
             throw e;
         }

@@ -10,11 +10,14 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * The reply to a command, with a bounded size in Ratis' retry cache. Every peer caches replies for
- * callers that repeat a call, and a restart adds thousands of them within seconds. The view of a
- * large volume is almost a megabyte. So a long reply can be read only once, and only on the peer
- * where the caller waits. A repeated call is told to plan the command again, which has no second
- * effect.
+ * A long reply to a command, which releases its content once it has been read so that it does not
+ * fill Ratis' retry cache. Every peer caches replies for callers that repeat a call, and replaying
+ * the log after a restart adds thousands of them within seconds. A reply with the rows of a large
+ * volume is almost a megabyte.
+ *
+ * <p>A long reply is therefore kept only on the peer where the caller waits, and only until it is
+ * first read. A caller that repeats the call is told to submit the command again, which is safe
+ * because commands are idempotent.
  */
 public final class CommandReply implements Message {
 

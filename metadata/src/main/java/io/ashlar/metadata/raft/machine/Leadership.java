@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The state machine's access to this peer's Raft role, and to the state that only a leader keeps in
- * memory.
+ * Gives the state machine access to this peer's Raft role, and to the state that only a leader
+ * keeps in memory, such as heartbeats and handover requests.
  */
 public interface Leadership {
 

@@ -12,9 +12,10 @@ import java.util.function.Supplier;
 import org.apache.ratis.protocol.exceptions.ReadException;
 
 /**
- * Runs the queries that scan tables on a few threads of their own, so that leases and heartbeats
- * never wait behind a list. Ratis would run any number at once, some on the thread that applies the
- * log. A query that has waited longer than a client does is dropped. Thread-safe.
+ * Runs the queries that scan whole tables on a small thread pool, so that lease requests and
+ * heartbeats never wait behind them. Ratis itself would run any number of them at once, some on the
+ * thread that applies the log. A query is dropped if it has been queued for longer than the
+ * client's timeout. Thread-safe.
  */
 final class ListQueries implements AutoCloseable {
 
@@ -41,7 +42,10 @@ final class ListQueries implements AutoCloseable {
         executor.allowCoreThreadTimeOut(true);
     }
 
-    /** Returns whether a query's cost grows with the cluster, and no client's I/O waits for it. */
+    /**
+     * Returns whether a query belongs on these threads: its cost grows with the size of the
+     * cluster, and no client I/O waits for it.
+     */
     static boolean accepts(Query query) {
         return query instanceof Query.ListVolumes
                 || query instanceof Query.ListSnapshots

@@ -13,13 +13,13 @@ import java.util.function.Function;
 
 /**
  * Answers the long polls with which the coordinators of a snapshot group wait for each other. A
- * poll completes as soon as all snapshots have reached the requested stage, or after 250 ms with
- * their current state, and the caller then polls again. Coordinators hold back writes while they
- * wait, so periodic polling would stall clients for longer. Thread-safe.
+ * poll completes as soon as all snapshots have reached the requested stage. Otherwise it returns
+ * their current state after 250 ms, and the caller polls again. Coordinators hold back writes while
+ * they wait, so periodic polling would stall clients for longer. Thread-safe.
  */
 final class LongPollQueries {
 
-    /** Well below the client's request timeout. */
+    /** The longest time that a poll waits, which is well below the client's request timeout. */
     private static final Duration MAX_WAIT = Duration.ofMillis(250);
 
     private final Function<Query, Answer> read;
@@ -49,7 +49,10 @@ final class LongPollQueries {
         return answer;
     }
 
-    /** Reads again: a caller that joined later must see what was applied before it asked. */
+    /**
+     * Completes a poll that has timed out. It reads the tables again, because a caller that joined
+     * the poll later must see everything that was applied before it asked.
+     */
     private void expire(Query.AwaitSnapshots query, CompletableFuture<Answer> answer) {
         if (pending.remove(query, answer)) {
             var _ = answer.completeAsync(() -> read.apply(query), Runnable::run);

@@ -15,18 +15,21 @@ import java.util.Optional;
 import java.util.function.IntPredicate;
 
 /**
- * The leader's plan for the commands of one call. Each command is planned as if it had arrived
- * alone at the same moment: against the applied tables and the proposals in flight.
+ * The log entry that the leader has planned for the commands of one call. Each command is planned
+ * as if it had arrived in a call of its own, against the applied tables and the proposals in
+ * flight. If not all commands fit into the entry, only the first ones are planned, and the caller
+ * sends the others again.
  *
  * @param asked the number of commands in the call
- * @param plans one for each command of a prefix, empty if the command changes nothing. The caller
- *     sends the remaining commands again
+ * @param plans one element for each planned command, in order: its proposal, or empty if the
+ *     command changes nothing
  * @param events the content of the log entry: one event for each proposal
  */
 record PlannedEntry(int asked, List<Optional<Proposals.Proposal>> plans, List<Stamped> events) {
 
     /**
-     * No command is added once the volumes have this many extents. Bounds the entry and replies.
+     * No further command is added to an entry once its events cover this many extents. This bounds
+     * the size of the entry and of the replies.
      */
     static final int MAX_EXTENTS = 256;
 
@@ -48,7 +51,9 @@ record PlannedEntry(int asked, List<Optional<Proposals.Proposal>> plans, List<St
         int written = tables.tally().level();
         IntPredicate known = level -> written >= level || group.knows(level);
         long at = known.test(Stamped.TIMED) ? millis : 0;
-        // Earlier versions halt at a batch. Lease traffic alone must not rule out a downgrade.
+        // A batched entry rules out a downgrade, because earlier versions halt at it. So lease
+        // commands alone are not batched until the log already has entries of a recent feature
+        // level.
         boolean mayBatch =
                 written >= Stamped.RENUMBERED
                         || commands.stream().allMatch(Command.CreateVolume.class::isInstance);

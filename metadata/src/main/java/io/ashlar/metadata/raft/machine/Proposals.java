@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tracks the events that this leader has proposed but not yet applied. The planner does not see
- * them in the tables, so it would place concurrently created volumes all on the same emptiest
- * devices. Thread-safe.
+ * Tracks the events that this leader has proposed but not yet applied. These events are not in the
+ * tables yet. Without this class, the planner would place all concurrently created volumes on the
+ * same devices, those that the tables show as emptiest. Thread-safe.
  */
 final class Proposals {
 

@@ -11,9 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Bounds the number of events that a peer replays when it starts. Ratis takes a snapshot after a
- * fixed number of entries, but a batched entry holds many events. This class requests a snapshot
- * when the extra events reach that number. For the thread that applies the log.
+ * Bounds the number of events that a peer must replay when it starts. Ratis takes a snapshot after
+ * a fixed number of log entries, but counts an entry with a batch of events as one. This class
+ * counts the additional events in such entries, and requests a snapshot when they reach the same
+ * threshold. Used only by the thread that applies the log.
  */
 final class ReplayBound {
     private static final Logger LOG = LoggerFactory.getLogger(ReplayBound.class);
@@ -39,7 +40,8 @@ final class ReplayBound {
         uncounted += events - 1;
         if (uncounted >= threshold) {
             restart();
-            // On another thread: Ratis takes a lock under which it may wait for this one.
+            // Use another thread: the request takes a lock that Ratis may hold while it waits for
+            // the current thread.
             server.ifPresent(running -> Thread.startVirtualThread(() -> requestSnapshot(running)));
         }
     }

@@ -18,14 +18,16 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Serves consistent copies of the tables, which clients fetch in parts. Each copy is a single read
- * at one log index. Its thread waits until the client requests the next part, so a copy holds only
- * one part in memory and the group keeps working meanwhile. Thread-safe.
+ * Serves consistent copies of the tables, which clients fetch in parts. Each copy has a thread that
+ * reads the tables at one log index, and pauses after each part until the client requests the next.
+ * A copy therefore holds only one part in memory, and does not block changes to the tables.
+ * Thread-safe.
  */
 final class TableCopies implements AutoCloseable {
 
     /**
-     * Bounds a reply. A row has a few hundred bytes, except for volumes with thousands of extents.
+     * The maximum number of rows in a reply. A row has a few hundred bytes, except for volumes with
+     * thousands of extents.
      */
     private static final int ROWS = 1000;
 
@@ -58,7 +60,8 @@ final class TableCopies implements AutoCloseable {
     }
 
     /**
-     * Ends all copies. Call it before the tables are replaced or closed, which waits for readers.
+     * Ends all copies. Call this before the tables are replaced or closed, because those operations
+     * wait for all readers.
      */
     @Override
     public void close() {

@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The leader's metrics for the whole cluster. They include unused volumes, which no server
- * coordinates.
+ * The leader's metrics for the whole cluster. They also cover volumes that are not in use and so
+ * have no coordinator.
  */
 record ClusterSample(
         @Meaning("Volumes that exist.") int volumes,

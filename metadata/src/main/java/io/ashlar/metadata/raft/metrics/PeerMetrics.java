@@ -31,10 +31,16 @@ public final class PeerMetrics implements Export {
     private static final Logger LOG = LoggerFactory.getLogger(PeerMetrics.class);
     private static final long POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** File sizes also change without new entries, when RocksDB compacts. */
+    /**
+     * The interval at which file sizes are measured. They change even without new log entries, when
+     * RocksDB compacts.
+     */
     private static final long MEASURE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** While this is unchanged, so are all metrics except file sizes and backup ages. */
+    /**
+     * The Raft state of this peer. If it has not changed, no metric has changed either, except for
+     * file sizes and backup ages.
+     */
     private record State(
             boolean leading,
             boolean leaderKnown,

@@ -3,9 +3,10 @@ package io.ashlar.metadata.raft.protocol;
 import java.time.Instant;
 
 /**
- * The upper bits of a Raft term. Elections count in the lower 20 bits. An override or an import,
- * with which an operator restarts the group from other tables, begins a higher generation. Servers
- * can therefore tell a deliberate restart from a rollback.
+ * Encodes a generation number in the upper bits of a Raft term. Ordinary elections increment only
+ * the lower 20 bits. The group starts a higher generation when an operator restarts it from one
+ * surviving peer or from imported tables. Storage servers can therefore tell such a deliberate loss
+ * of log entries from an accidental rollback.
  */
 public final class Generation {
 
@@ -22,7 +23,10 @@ public final class Generation {
         return (of(term) + 1) << ELECTION_BITS;
     }
 
-    /** Returns the first term for a group that does not know its predecessor's terms. */
+    /**
+     * Returns the first term for a group that does not know its predecessor's terms. The generation
+     * is the time in seconds, which exceeds every earlier generation.
+     */
     public static long termAt(Instant time) {
         return time.getEpochSecond() << ELECTION_BITS;
     }

@@ -9,9 +9,9 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * The Raft ids of the group and its peers. Clients know only addresses, so a peer's id is derived
- * from its address, and the group id is the same in every cluster. Ashlar's own cluster id keeps
- * clusters apart.
+ * Derives the Raft ids of the group and its peers. Clients know only addresses, so a peer's Raft id
+ * is derived from its address, and the Raft group id is the same in every cluster. Clusters are
+ * told apart by Ashlar's own cluster id instead.
  */
 public final class Group {
 

@@ -24,14 +24,17 @@ import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores Raft snapshots as RocksDB checkpoints in {@code checkpoints/TERM_INDEX/}. Ratis sends a
- * snapshot file by file and then replaces the receiver's whole {@code checkpoints} directory, so
- * the live tables must be elsewhere. Ratis asks for the newest snapshot on every append, so that
- * one is cached.
+ * Stores Raft snapshots as RocksDB checkpoints in {@code checkpoints/TERM_INDEX/}. The live tables
+ * must be outside {@code checkpoints}, because Ratis replaces that whole directory when it installs
+ * a snapshot from the leader. The description of the newest snapshot is cached, because Ratis asks
+ * for it on every append.
  */
 public final class CheckpointStorage implements StateMachineStorage {
 
-    /** More than one: a leader may still be sending an old snapshot, and there is no refcount. */
+    /**
+     * The number of snapshots to keep. It is more than one, because a leader may still be sending
+     * an older snapshot, and snapshots are not reference-counted.
+     */
     public static final int RETAINED = 3;
 
     private static final String DIRECTORY = "checkpoints";
@@ -90,8 +93,9 @@ public final class CheckpointStorage implements StateMachineStorage {
     }
 
     /**
-     * Recovers from an interrupted install. Ratis renames the old directory, moves the new one into
-     * place, and deletes the old one. After only the first step, the old one must be restored.
+     * Recovers from an interrupted snapshot install. Ratis renames the old directory, moves the new
+     * one into place, and deletes the old one. If it completed only the first step, the old
+     * directory must be restored.
      */
     private void restore() throws IOException {
         for (Path old : list(root).reversed()) {

@@ -20,9 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records the highest commit index that each other peer has reported. The leader forwards these
- * indexes with every request. A peer commits only entries that are on its disk, and never truncates
- * them, so a log that ends earlier has been rolled back. Thread-safe.
+ * Records the highest commit index that each other peer has reported, in order to detect a peer
+ * whose disk was rolled back. Followers learn these indexes from the leader, which includes them in
+ * every request. A peer commits only entries that are on its disk, and never truncates them. So if
+ * its log ends before its recorded commit index, it has been rolled back. Thread-safe.
  */
 public final class KnownCommits {
 

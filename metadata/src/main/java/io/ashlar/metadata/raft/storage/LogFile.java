@@ -27,7 +27,10 @@ public final class LogFile {
     private static final Pattern NAME =
             Pattern.compile("log_(?:inprogress_(\\d+)|(\\d+)-(\\d+))(?:\\.[^.]*)?");
 
-    /** Ratis syncs at least once per this many entries, so a power cut cannot lose more. */
+    /**
+     * Ratis syncs at least once per this many entries, so a power cut cannot lose more entries than
+     * this.
+     */
     public static final int MAX_UNSYNCED_ENTRIES = 128;
 
     /** The unit that a disk writes atomically. */
@@ -161,9 +164,15 @@ public final class LogFile {
 
     /**
      * Returns whether the damage after the valid prefix can be a torn write, which was never
-     * acknowledged. A sync covers all earlier writes, so there are two such cases. Either a sector
-     * still ends in preallocated zeros and no more entries follow than one sync writes, or the end
-     * of the last entry is missing. In any other case the entry was once complete, and is corrupt.
+     * acknowledged. A sync covers all earlier writes, so a torn write can take only two forms:
+     *
+     * <ul>
+     *   <li>A sector was not written and still ends in preallocated zeros, and no more entries
+     *       follow it than one sync writes.
+     *   <li>The end of the last entry is missing.
+     * </ul>
+     *
+     * <p>In any other case the entry was once complete, and is corrupt.
      */
     boolean isTorn() throws IOException {
         if (!name.isOpen()) {
@@ -210,9 +219,9 @@ public final class LogFile {
     }
 
     /**
-     * Returns whether a closed segment ends at an entry boundary, but earlier than its name says.
-     * To drop entries that conflict with a new leader's, Ratis truncates the file and then renames
-     * it.
+     * Returns whether a closed segment ends at an entry boundary, but earlier than its name says. A
+     * crash can leave it that way: to drop entries that conflict with a new leader's, Ratis first
+     * truncates the file and then renames it.
      */
     boolean isTruncatedAtEntry() {
         return !name.isOpen()

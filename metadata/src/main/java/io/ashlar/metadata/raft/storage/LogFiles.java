@@ -15,9 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks and repairs the log of a stopped peer. Ratis can only refuse a damaged segment or drop
- * everything from the first damaged entry on. This class decides which is safe before Ratis reads
- * the log.
+ * Checks and repairs the log of a stopped peer, before Ratis reads it. Ratis itself can only refuse
+ * to start on a damaged segment, or drop all entries from the first damaged one on. This class
+ * decides between the two: it drops a torn write, which was never acknowledged, and refuses any
+ * other damage.
  */
 public final class LogFiles {
 
@@ -75,7 +76,10 @@ public final class LogFiles {
         return names.isEmpty() || LogFile.read(names.getLast()).isComplete();
     }
 
-    /** Ratis cannot continue a log that ends before the newest snapshot, which covers all of it. */
+    /**
+     * Deletes the log if it ends before the newest snapshot. Ratis cannot continue such a log, and
+     * the snapshot covers all its entries.
+     */
     private void deleteIfBehindSnapshot() throws IOException {
         Optional<TermIndex> snapshot = CheckpointStorage.newest(root);
         if (snapshot.isPresent()

@@ -8,8 +8,9 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Keeps the chunks of only one incoming snapshot. Ratis creates a directory for each transfer and
- * leaves it behind if the transfer fails, so a bad link could fill the disk.
+ * Deletes the files of failed snapshot transfers whenever a new transfer begins. Ratis creates a
+ * directory for each incoming snapshot and leaves it behind if the transfer fails, so an unreliable
+ * network link could otherwise fill the disk.
  */
 public final class ReceivedSnapshots {
 
@@ -20,8 +21,9 @@ public final class ReceivedSnapshots {
     }
 
     /**
-     * Installs a chunk. After a transfer's first chunk, Ratis refuses late chunks of earlier ones,
-     * so their files can go. Synchronized, so that a newer transfer is never deleted.
+     * Installs a chunk. Once the first chunk of a transfer has arrived, Ratis refuses chunks of
+     * earlier transfers, so their files are deleted. The method is synchronized so that it never
+     * deletes the files of a newer transfer.
      */
     public synchronized InstallSnapshotReplyProto install(InstallSnapshotRequestProto request)
             throws IOException {

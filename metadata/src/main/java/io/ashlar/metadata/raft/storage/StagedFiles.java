@@ -9,9 +9,15 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Replaces several files in a peer's directory atomically. 1. The new files are written below
- * {@code staging} and synced. 2. That directory is renamed to {@code staged}. 3. Each file is moved
- * into place. After a crash, the next process that locks the directory finishes step 3.
+ * Replaces several files in a peer's directory atomically, in three steps.
+ *
+ * <ol>
+ *   <li>The new files are written below {@code staging} and synced.
+ *   <li>That directory is renamed to {@code staged}, which commits the change.
+ *   <li>Each file is moved into place.
+ * </ol>
+ *
+ * <p>After a crash during step 3, the next process that locks the directory finishes that step.
  */
 public final class StagedFiles {
 

@@ -11,9 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drops client requests whose caller has given up. gRPC cancels the context of a call when its
- * deadline passes, or when the client resets it or disconnects, but still delivers the request that
- * it has received. Ratis would execute it, so a slow peer would spend its time on old requests.
+ * Drops client requests whose caller has given up. gRPC marks a call as cancelled when its deadline
+ * passes, or when the client resets the stream or disconnects, but still delivers the request that
+ * it has received. Ratis would execute that request, so a slow peer would spend its time on
+ * requests whose replies are no longer awaited.
  */
 final class AbandonedRequests implements ServerInterceptor {
 

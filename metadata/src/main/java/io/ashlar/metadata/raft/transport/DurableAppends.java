@@ -15,8 +15,9 @@ import org.apache.ratis.server.RaftServer;
 
 /**
  * Wraps a Ratis server so that it acknowledges an entry only once the entry is on stable storage.
- * Ratis waits only for the entries that a request adds to the log. A resent entry adds nothing, so
- * Ratis would acknowledge it while the first copy is still being written.
+ * Before it replies, Ratis waits only for the entries that the request has newly added to the log.
+ * If the leader resends an entry that is already there, Ratis would acknowledge it at once, even
+ * while the first copy is still being written.
  */
 public final class DurableAppends implements InvocationHandler {
 
@@ -60,8 +61,9 @@ public final class DurableAppends implements InvocationHandler {
     }
 
     /**
-     * Ratis commits only synced entries, but may report the leader's commit index as its own. After
-     * a power cut, the log would then end before the commit index that other peers recorded.
+     * Corrects the commit index in a reply. Ratis commits only synced entries, but may report the
+     * leader's commit index as this peer's own. After a power cut, the log would then end before
+     * the commit index that other peers recorded, and look rolled back.
      */
     private CompletableFuture<AppendEntriesReplyProto> withTrueCommitIndex(
             AppendEntriesReplyProto reply) {
@@ -76,7 +78,10 @@ public final class DurableAppends implements InvocationHandler {
         }
     }
 
-    /** A snapshot replaces the log, and the appends still pending for that log never complete. */
+    /**
+     * Forgets the pending appends when a snapshot replaces the log, because they will never
+     * complete.
+     */
     private synchronized void forget() {
         earlier = CompletableFuture.completedFuture(true);
     }

@@ -24,9 +24,13 @@ import org.apache.ratis.server.RaftServerRpc;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds two election rules that Ratis lacks. This peer delays a vote until the {@link ReadLease}
- * that its last reply to a leader supports has expired, and {@link RolledBackPeers} are kept out of
- * elections. Thread-safe.
+ * Adds two election rules that Ratis lacks. Thread-safe.
+ *
+ * <ul>
+ *   <li>This peer delays its vote until the old leader's {@link ReadLease} must have expired,
+ *       counted from the last request that it received from that leader.
+ *   <li>Peers whose disks were rolled back ({@link RolledBackPeers}) are kept out of elections.
+ * </ul>
  */
 public final class ElectionGuard {
 
@@ -38,7 +42,10 @@ public final class ElectionGuard {
     private final ReadLease lease;
     private final RolledBackPeers rolledBack;
 
-    /** The previous process may have replied to a leader just before this one started. */
+    /**
+     * When a leader's last append request arrived. It is initialized to the start time, because the
+     * previous process may have replied to a leader just before that.
+     */
     private volatile long lastAppend = System.nanoTime();
 
     private volatile boolean reached;
@@ -146,8 +153,9 @@ public final class ElectionGuard {
     }
 
     /**
-     * Handles a vote request. Ratis protects a leader only in the pre-vote, and not after a
-     * restart. In an ordinary election the delay has already passed.
+     * Handles a vote request, and delays a granted vote until the old leader's lease has expired.
+     * Ratis itself protects a live leader only in the pre-vote, and not at all after a restart. In
+     * an ordinary election the delay has already passed.
      */
     private RequestVoteReplyProto vote(RaftServer server, RequestVoteRequestProto request)
             throws IOException {
@@ -157,7 +165,8 @@ public final class ElectionGuard {
         }
         RequestVoteReplyProto reply = server.requestVote(request);
         if (!request.getPreVote() && reply.getServerReply().getSuccess()) {
-            // Having voted, this peer rejects the old leader, so its lease cannot be renewed.
+            // Having voted, this peer rejects the old leader, so that leader cannot renew its lease
+            // during the delay.
             try {
                 TimeUnit.NANOSECONDS.sleep(voteDelayLeftNanos());
             } catch (InterruptedException e) {
@@ -168,7 +177,10 @@ public final class ElectionGuard {
         return reply;
     }
 
-    /** Ratis grants a pre-vote to its current leader, but an active leader never asks for one. */
+    /**
+     * Returns whether a pre-vote request comes from a duplicate of the current leader. Ratis would
+     * grant it, but a leader that is still active never asks for a pre-vote.
+     */
     private boolean isCloneOfLeader(Division division, RequestVoteRequestProto request) {
         RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
         return request.getPreVote()

@@ -7,18 +7,23 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Matches one follower's replies to the requests of one leader term. Thread-safe; time is passed
- * in, as nanoseconds of any monotonic clock.
+ * Matches one follower's replies to the leader's append requests in one term. This shows how
+ * recently the follower accepted the leader, and whether it has lost entries. Thread-safe. The
+ * caller supplies the time, as nanoseconds of any monotonic clock.
  */
 public final class FollowerReplies {
 
-    /** More than Ratis has in flight. A reply to an older request is ignored. */
+    /**
+     * The number of requests to remember, which is more than Ratis has in flight. A reply to an
+     * older request is ignored.
+     */
     private static final int IN_FLIGHT = 256;
 
     /**
      * A request in flight.
      *
-     * @param acknowledged the follower's match index if the request verifies that entry, else -1
+     * @param acknowledged the follower's match index, if the request makes the follower check that
+     *     it still has that entry; otherwise -1
      */
     private record Request(long callId, long term, long sentAt, long acknowledged) {}
 

@@ -22,10 +22,11 @@ import org.slf4j.LoggerFactory;
  * Replicates the leader's log and snapshots to one peer, and reports that peer's replies to the
  * {@link ReadLease}.
  *
- * <p>Ratis considers a joining peer caught up when all running appenders for joining peers say so.
- * It does not ask an appender that has failed, so an empty peer would get a vote. This appender
- * therefore swallows such a failure. Ratis then sees no progress, the membership change fails, and
- * the new peer asks again.
+ * <p>It also keeps a joining peer from getting a vote before it has the log. To decide whether
+ * joining peers have caught up, Ratis asks only the appenders that are still running. If the
+ * appender of an empty peer had failed, Ratis would skip it and give that peer a vote. This
+ * appender therefore catches such a failure, and still counts as running. Ratis then sees no
+ * progress, the membership change fails, and the new peer requests it again.
  */
 public class GuardedLogAppender extends GrpcLogAppender implements ReadLease.Follower {
 
@@ -67,8 +68,9 @@ public class GuardedLogAppender extends GrpcLogAppender implements ReadLease.Fol
     }
 
     /**
-     * Ratis never lowers a match index. It would count entries that the follower has lost, and
-     * resend them only together with the next new entry.
+     * Lowers the follower's match index if it has lost entries, so that they are sent again. Ratis
+     * never lowers a match index. It would keep counting the lost entries as replicated, and resend
+     * them only together with the next new entry.
      */
     private void resendLostEntries() {
         long next = lostFrom.getAndSet(-1);

@@ -10,7 +10,10 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
 
-/** Wraps Ratis' leader state to observe followers' replies, for which an appender has no hook. */
+/**
+ * Wraps Ratis' leader state in order to pass each reply of a follower to a listener. Ratis' log
+ * appender has no hook for that.
+ */
 record ObservedLeader(LeaderState leader, BiConsumer<LogAppender, AppendEntriesReplyProto> listener)
         implements LeaderState {
 

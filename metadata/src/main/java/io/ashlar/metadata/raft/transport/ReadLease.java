@@ -15,22 +15,27 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer.Division;
 
 /**
- * Confirms for each read that this peer is still the leader: a majority has accepted a request of
- * its term that was sent at most {@link #LENGTH} before the read. {@link ElectionGuard} keeps such
- * a majority from electing another leader in that time. Thread-safe.
+ * Confirms for each read that this peer is still the leader. That is the case if a majority has
+ * accepted a request that this leader sent, in its current term, at most {@link #LENGTH} before the
+ * read. {@link ElectionGuard} keeps that majority from electing another leader within this time.
+ * Thread-safe.
  *
- * <p>Ratis' own check is not enough. It skips the check for a commit index that was confirmed once,
- * lets a read share heartbeats that were sent before it, and counts rejections as answers.
+ * <p>Ratis' own leadership check is not enough, for three reasons. It is skipped if the current
+ * commit index was confirmed once before. It lets a read rely on heartbeats that were sent before
+ * the read arrived. It also counts a rejected heartbeat as a confirmation.
  */
 public final class ReadLease {
 
-    /** Nine tenths of the shortest election timeout. */
+    /** The duration of the lease: nine tenths of the shortest election timeout. */
     public static final Duration LENGTH = Duration.ofMillis(450);
 
-    /** The client's request has timed out by then. */
+    /** How long a read waits for confirmation. The client's request has timed out by then. */
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    /** Longer than any leadership transfer, including its request's timeout. */
+    /**
+     * How long the lease is suspended for a leadership transfer. This is longer than any transfer,
+     * including the timeout of its request.
+     */
     private static final Duration SUSPENSION = Duration.ofSeconds(10);
 
     /** The leader's side of replication to one follower. */
@@ -57,8 +62,9 @@ public final class ReadLease {
     }
 
     /**
-     * Suspends the lease for a leadership transfer, whose election does not wait for a timeout.
-     * Each read then needs heartbeats that were sent after it arrived.
+     * Suspends the lease for a leadership transfer, because the target is then elected without
+     * waiting for an election timeout. While the lease is suspended, each read must be confirmed by
+     * heartbeats that were sent after the read arrived.
      */
     void suspend() {
         suspendedUntil = System.nanoTime() + SUSPENSION.toNanos();

@@ -40,7 +40,10 @@ public final class RollbackCheck {
     private static final Logger LOG = LoggerFactory.getLogger(RollbackCheck.class);
     private static final String KEY = RollbackCheck.class.getName();
 
-    /** Configuration entries skipped in search of the newest event; each election adds one. */
+    /**
+     * The most configuration entries to skip when searching for the newest entry with an event.
+     * Each election adds one configuration entry.
+     */
     private static final int SEARCH = 64;
 
     private final ReadLease lease;
@@ -110,7 +113,10 @@ public final class RollbackCheck {
         }
     }
 
-    /** Checks again: this peer may have become the leader after the request arrived. */
+    /**
+     * Checks the marks again before the reply is sent, because this peer may have become the leader
+     * after the request arrived.
+     */
     private CompletableFuture<RaftClientReply> finish(
             Division division,
             RaftClientRequest request,
@@ -142,8 +148,9 @@ public final class RollbackCheck {
     }
 
     /**
-     * Refuses only after confirming leadership. A deposed leader lacks entries too, and its error
-     * sends the client to another peer.
+     * Refuses a request, but only after confirming that this peer is still the leader. A deposed
+     * leader also lacks entries without having been rolled back; it fails with an error that sends
+     * the client to another peer.
      */
     private CompletableFuture<RaftClientReply> refuse(
             Division division, RaftClientRequest request, List<LogMark> seen) {
@@ -177,7 +184,10 @@ public final class RollbackCheck {
                 .build();
     }
 
-    /** Returns the mark of this cluster, if this peer leads and its history does not include it. */
+    /**
+     * Returns the server's mark for this cluster, if this peer is the leader and its log lacks the
+     * marked entry.
+     */
     private Optional<LogMark> missing(Division division, List<LogMark> seen) throws IOException {
         Optional<ClusterId> own = clusterOfLeader(division);
         for (LogMark mark : seen) {
@@ -213,7 +223,10 @@ public final class RollbackCheck {
         return cluster;
     }
 
-    /** Skips configuration entries, because an address change rewrites them. */
+    /**
+     * Returns the mark of the newest committed entry. Configuration entries are skipped, because an
+     * address change rewrites them.
+     */
     private Optional<LogMark> newest(Division division) throws IOException {
         Optional<ClusterId> own = clusterOfLeader(division);
         RaftLog log = division.getRaftLog();

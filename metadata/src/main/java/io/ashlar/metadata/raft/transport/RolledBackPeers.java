@@ -21,14 +21,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps peers whose log ends before their {@link KnownCommits known commit index} out of elections.
- * Such a peer may have lost entries that were committed because it had them. Thread-safe.
+ * Keeps rolled-back peers out of elections. A peer was rolled back if its log ends before the
+ * {@link KnownCommits commit index} that it reported earlier. It may have lost entries for which it
+ * was part of the majority, so its vote could elect a leader that lacks them. Thread-safe.
  */
 public final class RolledBackPeers {
 
     private static final Logger LOG = LoggerFactory.getLogger(RolledBackPeers.class);
 
-    /** The wait for the votes of all other peers: less than the shortest election timeout. */
+    /**
+     * How long to wait for the votes of all other peers. This is less than the shortest election
+     * timeout.
+     */
     private static final long UNANIMITY_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
     private record Round(long term, boolean preVote) {}
@@ -62,7 +66,7 @@ public final class RolledBackPeers {
 
     /**
      * Asks a peer for its vote. A rolled-back peer's vote counts only if all peers vote for this
-     * candidate, because then no log holds more than the candidate's.
+     * candidate, because then no peer's log is more up to date than the candidate's.
      */
     RequestVoteReplyProto requestVote(
             Division division, RaftServerProtocol transport, RequestVoteRequestProto request)

@@ -6,8 +6,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tracks the storage servers whose heartbeat stream to this peer is open. The kernel closes the
- * stream when the server's process exits, so the leader need not probe such a server. Thread-safe.
+ * Tracks the storage servers that have an open heartbeat stream to this peer. The leader need not
+ * probe whether such a server has exited, because the kernel would have closed the stream.
+ * Thread-safe.
  */
 public final class ServerStreams {
 
