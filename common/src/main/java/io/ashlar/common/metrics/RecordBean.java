@@ -100,7 +100,11 @@ final class RecordBean implements DynamicMBean {
         String[] names = items.toArray(String[]::new);
         try {
             return new CompositeType(
-                    "Latency", "how many took at most so many seconds", names, names, types);
+                    "Latency",
+                    "cumulative count of operations by duration, in seconds",
+                    names,
+                    names,
+                    types);
         } catch (OpenDataException e) {
             throw new IllegalStateException(e);
         }

@@ -81,7 +81,7 @@ final class InheritedRead {
             return from;
         }
         if (own == null) {
-            throw new IllegalStateException("the mirror's part is missing");
+            throw new IllegalStateException("the data from the clone's own mirror is missing");
         }
         byte[] bytes = own.bytes().clone();
         int[] checksums = own.checksums().clone();

@@ -76,7 +76,8 @@ public final class Wakefulness {
 
     private void requireLoop() {
         if (!loop.inEventLoop()) {
-            throw new IllegalStateException("not on the loop that is watched");
+            throw new IllegalStateException(
+                    "called from a thread other than the monitored event loop");
         }
     }
 }

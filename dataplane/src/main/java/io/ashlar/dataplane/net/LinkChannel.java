@@ -136,7 +136,10 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
             if (checksLeft > 0) {
                 awaitHello(checksLeft);
             } else {
-                refuse(new StorageException(ErrorCode.UNAVAILABLE, "no hello in time"));
+                refuse(
+                        new StorageException(
+                                ErrorCode.UNAVAILABLE,
+                                "the remote server did not send its hello in time"));
             }
         }
     }

@@ -97,7 +97,7 @@ final class DeviceGenerations {
             }
             // A full file system must not keep the device from serving (protocol.md, P8).
             LOG.warn(
-                    "device {} keeps its generation, because its file cannot be written: {}",
+                    "cannot update the generation file of device {}, which detects rollbacks: {}",
                     directory,
                     Reason.of(e));
             return new Opened(file, new StoredGeneration(registered, registered, false));

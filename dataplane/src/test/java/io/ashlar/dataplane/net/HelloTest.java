@@ -145,7 +145,9 @@ class HelloTest {
     }
 
     private static byte[] refusal() {
-        return Frames.of(new Refusal(ErrorCode.UNAVAILABLE, "no hello in time"), FrameType.HELLO);
+        return Frames.of(
+                new Refusal(ErrorCode.UNAVAILABLE, "did not send its hello in time"),
+                FrameType.HELLO);
     }
 
     @Test

@@ -75,7 +75,7 @@ public final class Handovers {
         if (LeaseRule.basis(tables, volume.lease()).isPresent()) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
-                    "volume '%s' has no coordinator to hand over from: the server that the next client attaches to takes it over"
+                    "volume '%s' has no coordinator, so no handover is needed: the next server that a client attaches to becomes the coordinator"
                             .formatted(volume.name()));
         }
         ServerId from = volume.lease().holder().orElseThrow().server();

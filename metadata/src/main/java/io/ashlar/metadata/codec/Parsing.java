@@ -33,6 +33,8 @@ final class Parsing {
     static StorageException unknownKind(String what) {
         return new StorageException(
                 ErrorCode.WRONG_VERSION,
-                "a " + what + " of a kind that this version does not know; upgrade this side");
+                "a "
+                        + what
+                        + " of a kind that this version does not know; upgrade Ashlar on the machine that received it");
     }
 }

@@ -162,7 +162,7 @@ final class GroupJoiner implements AutoCloseable {
             // The leader hears either this peer's previous process, or the original of which this
             // peer is a duplicate (see PeerWatchdog).
             logOnce(
-                    "has an empty disk, and waits while the leader hears from a peer at its address");
+                    "has an empty disk, and waits because the leader still gets responses from a peer at its address");
         } else if (listed && !logOpen) {
             logOnce(
                     "has an empty disk, and asks the leader to remove its previous "

@@ -183,7 +183,8 @@ final class PeerDirectory implements AutoCloseable {
         if (!text.matches()) {
             throw new StorageException(
                     ErrorCode.WRONG_VERSION,
-                    "%s is not in '%s': start the version that wrote it".formatted(file, FORMAT));
+                    "%s does not have the format '%s': start the version that wrote it"
+                            .formatted(file, FORMAT));
         }
         try {
             return Optional.of(PeerConfig.of(text.group(1), text.group(2), directory));

@@ -19,10 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves the {@link KnownCommits}, and halts this peer if it is a duplicate of a running peer, for
- * example on a cloned virtual machine. It concludes that this process is a duplicate if no leader
- * has ever contacted it, although other peers are hearing from a peer with its address. Runs once a
- * second on its own thread.
+ * Detects that this metadata peer is a duplicate of a running one, for example on a cloned virtual
+ * machine, and halts it. The sign is that no leader has ever contacted this process, while the
+ * other peers get responses from its address: another process must be answering there. The watchdog
+ * also saves the {@link KnownCommits}. It runs once a second on its own thread.
  */
 final class PeerWatchdog implements AutoCloseable {
 

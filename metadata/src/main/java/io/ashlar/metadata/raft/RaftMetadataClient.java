@@ -268,7 +268,7 @@ public final class RaftMetadataClient implements MetadataClient {
                     gate.answered();
                     return replies;
                 }
-                failure = new IOException("the peer that answered does not lead");
+                failure = new IOException("the metadata peer that answered is not the leader");
             } catch (IOException e) {
                 failure = e;
             }

@@ -53,7 +53,7 @@ public record Strength(int peers, List<HostPort> silent) {
     public Optional<String> risk() {
         if (peers == 1) {
             return Optional.of(
-                    "one metadata peer is left, and its disk holds the only tables: add two");
+                    "one metadata peer is left, with the only copy of the mapping tables: add two more peers");
         }
         if (!silent.isEmpty()) {
             return Optional.of(

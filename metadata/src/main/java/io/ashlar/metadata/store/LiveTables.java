@@ -156,7 +156,8 @@ public final class LiveTables implements AutoCloseable {
             return use.apply(
                     store.orElseThrow(() ->
                             new StorageException(
-                                    ErrorCode.UNAVAILABLE, "the tables are not open")));
+                                    ErrorCode.UNAVAILABLE,
+                                    "this peer's mapping tables are not open: it is starting, stopping or installing a snapshot")));
         } catch (StorageException e) {
             // Only a RocksDB error means that this peer's files are damaged. A row that is intact
             // but cannot be decoded would fail on every peer.

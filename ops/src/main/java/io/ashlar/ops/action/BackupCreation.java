@@ -128,7 +128,7 @@ public final class BackupCreation {
         } catch (StorageException e) {
             if (e.code() != ErrorCode.WRONG_VERSION) {
                 warnings.accept(
-                        "the backup is stored, but 'volume show' and the metrics will not know of it: "
+                        "the backup is stored, but could not be recorded for 'volume show' and the metrics: "
                                 + e.getMessage());
             }
         }

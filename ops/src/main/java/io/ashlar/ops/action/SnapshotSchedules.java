@@ -75,7 +75,7 @@ public final class SnapshotSchedules {
         if (found.isEmpty()) {
             throw new StorageException(
                     ErrorCode.NOT_FOUND,
-                    "no schedule%s has exactly %s: see 'ashlar snapshot schedules'"
+                    "no schedule%s covers exactly the volumes %s: see 'ashlar snapshot schedules'"
                             .formatted(
                                     every.map(period -> " every " + period).orElse(""),
                                     String.join(",", volumes)));

@@ -166,7 +166,8 @@ final class NbdHandshake {
         for (String context : contexts) {
             if (!ids.containsKey(context)) {
                 throw new StorageException(
-                        ErrorCode.NOT_FOUND, "'" + export + "' has no context " + context);
+                        ErrorCode.NOT_FOUND,
+                        "'" + export + "' does not offer the NBD metadata context " + context);
             }
         }
         return contexts.stream().map(ids::get).toList();

@@ -63,7 +63,8 @@ final class BackupReader {
                             > 0) {
                 throw new StorageException(
                         ErrorCode.CORRUPT,
-                        "%s; %s: name it to use it".formatted(root.description(), readable));
+                        "%s; %s: specify that name to use it"
+                                .formatted(root.description(), readable));
             }
             store.warn(root.description() + "; " + readable);
         }

@@ -104,13 +104,17 @@ public final class Backups implements AutoCloseable {
                         .orElseThrow(() ->
                                 new StorageException(
                                         ErrorCode.INVALID,
-                                        "no store is of the kind '%s': name a directory, or s3://BUCKET/PREFIX"
+                                        "stores of the kind '%s' are not supported: use a directory or s3://BUCKET/PREFIX"
                                                 .formatted(scheme)));
         try {
             return new Backups(stores.open(URI.create(location)), key, compression);
         } catch (IllegalArgumentException e) {
             throw new StorageException(
-                    ErrorCode.INVALID, "'" + location + "' is no address of a store", e);
+                    ErrorCode.INVALID,
+                    "'"
+                            + location
+                            + "' is not a valid store address: use a directory or s3://BUCKET/PREFIX",
+                    e);
         }
     }
 
@@ -204,7 +208,7 @@ public final class Backups implements AutoCloseable {
         if (source.encrypted() && key.isEmpty()) {
             throw new StorageException(
                     ErrorCode.INVALID,
-                    "volume '%s' is encrypted, and its backups have to be: add --key FILE"
+                    "volume '%s' is encrypted, so its backups must be encrypted too: add --key FILE"
                             .formatted(source.volume()));
         }
         return storeToChange(source.volume());
@@ -331,7 +335,7 @@ public final class Backups implements AutoCloseable {
         if (!clusters.isEmpty() && !clusters.contains(cluster.toString())) {
             throw new StorageException(
                     ErrorCode.WRONG_CLUSTER,
-                    "the backups of '%s' in this store are of another cluster (%s): choose another store, or make the first backup with 'ashlar backup create'"
+                    "the backups of '%s' in this store belong to another cluster (%s): choose another store, or make the first backup with 'ashlar backup create'"
                             .formatted(volume, String.join(", ", clusters)));
         }
     }

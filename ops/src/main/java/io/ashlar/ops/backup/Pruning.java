@@ -28,7 +28,8 @@ final class Pruning {
     Backups.Pruned prune(Retention retention, Function<Roots, List<Root>> scope, boolean dryRun) {
         if (retention.isEmpty()) {
             throw new StorageException(
-                    ErrorCode.INVALID, "the retention keeps no backup: it must keep at least one");
+                    ErrorCode.INVALID,
+                    "the retention rules keep no backup: at least one must be kept");
         }
         requireBackups();
         if (dryRun) {

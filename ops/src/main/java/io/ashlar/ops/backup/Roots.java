@@ -83,7 +83,7 @@ record Roots(
             if (!unreadable.isEmpty()) {
                 throw new StorageException(
                         ErrorCode.CORRUPT,
-                        "%s is missing or damaged, and no backup of '%s' can be read: is --key right?"
+                        "%s is missing or damaged, so the key cannot be checked, and no backup of '%s' can be read with it: is --key right?"
                                 .formatted(store.label(), store.volume()));
             }
         }
@@ -208,7 +208,7 @@ record Roots(
         if (!found) {
             throw new StorageException(
                     ErrorCode.WRONG_CLUSTER,
-                    "the backups of '%s' in this store are of %s (%s), and nothing was deleted: check --store, or choose a cluster with --cluster ID"
+                    "the backups of '%s' in this store belong to %s (%s), so nothing was deleted: check --store, or choose a cluster with --cluster ID"
                             .formatted(
                                     volume,
                                     cluster.isPresent() ? "another cluster" : "several clusters",

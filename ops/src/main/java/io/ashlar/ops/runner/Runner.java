@@ -82,7 +82,7 @@ public final class Runner implements AutoCloseable {
         if (!name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,126}")) {
             throw new StorageException(
                     ErrorCode.INVALID,
-                    "'%s' is no name for a runner: give --name 1 to 127 letters, digits, '.', '_' or '-', beginning with a letter or digit"
+                    "'%s' is not a valid name for a runner: give --name 1 to 127 letters, digits, '.', '_' or '-', beginning with a letter or digit"
                             .formatted(name));
         }
         Runner runner = new Runner(name, group, tls);

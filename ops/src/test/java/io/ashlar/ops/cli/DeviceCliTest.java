@@ -274,7 +274,7 @@ class DeviceCliTest {
     void refusesAMissingOrIncompleteDevice() throws IOException {
         String dir = device.toString();
         refused(words("device", "inspect", scratch.resolve("none").toString()), "none", "mounted");
-        refused(words("device", "inspect", scratch.toString()), "no Ashlar device");
+        refused(words("device", "inspect", scratch.toString()), "not an Ashlar device");
         try (LogStore _ = LogStore.open(device, CLUSTER)) {
             refused(words("device", "verify", dir), dir, "open in another process", "stop");
         }

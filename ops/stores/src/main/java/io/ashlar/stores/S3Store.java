@@ -116,7 +116,7 @@ final class S3Store implements ObjectStore {
                         if (repeated) {
                             throw new StorageException(
                                     ErrorCode.UNAVAILABLE,
-                                    "it exists, perhaps from an attempt whose response was lost",
+                                    "the object exists, perhaps from an earlier attempt whose response was lost",
                                     e);
                         }
                         return false;

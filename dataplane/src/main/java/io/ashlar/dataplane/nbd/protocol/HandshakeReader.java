@@ -89,7 +89,7 @@ public final class HandshakeReader {
                 expect(Part.HEADER, OPTION_HEADER_BYTES);
                 yield Optional.of(new HandshakeInput.Option(code, whole));
             }
-            case SKIPPED -> throw new IllegalStateException("nothing is kept of skipped data");
+            case SKIPPED -> throw new IllegalStateException("skipped option data cannot be read");
         };
     }
 

@@ -86,7 +86,9 @@ public final class RequestRules {
         long endWhole = (request.offset() + request.length()) & -Blocks.SIZE;
         return firstWhole < endWhole || request.length() == 0
                 ? FINE
-                : refused(NbdError.ENOTSUP, "no faster than a write of the same bytes");
+                : refused(
+                        NbdError.ENOTSUP,
+                        "fast zeroing needs a range that covers at least one whole block");
     }
 
     private Optional<Refusal> blockStatus(RequestHeader request, long sizeBytes) {

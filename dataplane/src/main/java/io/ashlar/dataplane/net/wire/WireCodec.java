@@ -129,7 +129,8 @@ public final class WireCodec {
         ByteBuf in = Unpooled.wrappedBuffer(frame);
         new FrameReader(OLDEST_VERSION).read(in, one);
         if (one.message.isEmpty() || in.isReadable()) {
-            throw new StorageException(ErrorCode.INVALID, "not exactly one frame");
+            throw new StorageException(
+                    ErrorCode.INVALID, "the buffer does not hold exactly one frame");
         }
         return one.message.get();
     }

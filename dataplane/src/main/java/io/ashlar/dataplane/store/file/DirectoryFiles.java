@@ -74,7 +74,7 @@ public final class DirectoryFiles implements DeviceFiles {
             throw new StorageException(
                     ErrorCode.NOT_FOUND,
                     directory
-                            + " is no Ashlar device: it has no file "
+                            + " is not an Ashlar device: it has no file "
                             + LOCK
                             + "; is its disk mounted?",
                     e);

@@ -193,7 +193,7 @@ final class Recovery {
             throw new StorageException(
                     ErrorCode.NOT_FOUND,
                     files.place()
-                            + " is no Ashlar device: is its disk mounted? If so, format it first");
+                            + " is not an Ashlar device: is its disk mounted? If so, format it first");
         }
         try (TwinFile twin =
                 TwinFile.open(files, Superblock.NAME, Superblock.MAGIC, Superblock.VERSION)) {

@@ -135,7 +135,9 @@ final class JobPlans {
         JobRow job = job(tables, c.job());
         if (!job.state().idleAfter(c.epoch())
                 || tables.runners().get(c.runner()).filter(row -> row.job() == 0).isEmpty()) {
-            throw new Refusal(ErrorCode.CONFLICT, "the job or the runner is not idle");
+            throw new Refusal(
+                    ErrorCode.CONFLICT,
+                    "the backup job cannot start: it is already running, or the runner is busy");
         }
         String name = "backup-" + SchedulePlans.time(c.now()) + "-" + job.id();
         List<Command.WantedSnapshot> wanted =

@@ -80,7 +80,7 @@ final class LeasePlans {
                         || !Views.snapshots(tables, volume.id()).isEmpty())) {
             throw new Refusal(
                     ErrorCode.WRONG_VERSION,
-                    "volume '%s' has snapshots or is a clone, and server '%s' runs a version without them: upgrade it"
+                    "volume '%s' has snapshots or is a clone, and server '%s' runs a version without support for snapshots: upgrade it on that server"
                             .formatted(volume.name(), server));
         }
         if (report != null && report.abilities() < ServerReport.PUBLICATIONS && published) {

@@ -14,8 +14,10 @@ import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 
 /**
- * Plans the commands that report how far extents are flushed, and which mirrors were rolled back to
- * an older state (protocol.md, "Rolled-back servers").
+ * Validates the two commands with which servers help to detect rollbacks, and turns them into log
+ * events. With the first, a coordinator reports the position up to which its extents are flushed.
+ * With the second, a server reports that its mirrors were restored to an older state (protocol.md,
+ * "Rolled-back servers").
  */
 final class RollbackPlans {
 

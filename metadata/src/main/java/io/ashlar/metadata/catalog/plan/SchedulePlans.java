@@ -95,7 +95,7 @@ final class SchedulePlans {
             if (common.isPresent()) {
                 throw new Refusal(
                         ErrorCode.ALREADY_EXISTS,
-                        "volume '%s' has a schedule of %s already, for %s: remove it first with 'ashlar snapshot unschedule'"
+                        "volume '%s' already has a schedule with the period %s, for the volumes %s: remove it first with 'ashlar snapshot unschedule'"
                                 .formatted(common.get(), c.every(), names(tables, row)));
             }
         }

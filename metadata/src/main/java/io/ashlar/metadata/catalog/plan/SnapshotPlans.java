@@ -128,7 +128,7 @@ public final class SnapshotPlans {
             if (row.isEmpty()) {
                 return new Answer.Rejected(
                         ErrorCode.CONFLICT,
-                        "snapshot '%s@%s' was planned by this request and deleted"
+                        "snapshot '%s@%s' was requested by an earlier attempt of this command, and has been deleted since"
                                 .formatted(wanted.volume(), wanted.name()));
             }
             rows.add(row.get());
@@ -265,7 +265,7 @@ public final class SnapshotPlans {
                 new Event.SnapshotGivenUp(
                         c.volume(),
                         c.snapshot(),
-                        "the volume grew meanwhile, and not all metadata peers are known to support that; create the snapshot again"));
+                        "the volume grew while the snapshot was pending, which some metadata peers may be too old to handle; create the snapshot again"));
     }
 
     /**

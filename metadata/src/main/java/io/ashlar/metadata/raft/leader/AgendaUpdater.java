@@ -66,7 +66,7 @@ public final class AgendaUpdater implements AutoCloseable {
         try {
             publish(tables.read(view -> Agenda.of(view, observed, appliedIndex, agenda)));
         } catch (RuntimeException | OutOfMemoryError e) {
-            LOG.debug("cannot compute the agenda; servers will poll instead", e);
+            LOG.debug("cannot compute the servers' pending work; they will poll for it instead", e);
             restart();
         } finally {
             endPass(System.nanoTime() - began);

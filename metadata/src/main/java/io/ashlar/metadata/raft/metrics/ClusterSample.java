@@ -27,7 +27,7 @@ record ClusterSample(
         @Meaning("Extents of which a mirror is being replaced or moved.") int extentsMoving,
         @Meaning("Servers with a session.") int serversAlive,
         @Meaning("Servers whose session has ended.") int serversExpired,
-        @Meaning("Servers that are to give all their mirrors away.") int serversDraining,
+        @Meaning("Servers that are being drained.") int serversDraining,
         @Meaning("Devices that have failed.") int devicesFailed,
         @Meaning("Backup schedules that exist.") int backupSchedules,
         @Meaning("Runners with a session.") int runnersAlive) {

@@ -9,7 +9,7 @@ import java.util.Map;
 /** The leader's metrics for one storage server. */
 record ServerSample(
         @Meaning("Whether it has a session: else it is gone, frozen or cut off.") boolean alive,
-        @Meaning("Whether it is to give all its mirrors away.") boolean draining) {
+        @Meaning("Whether the server is being drained.") boolean draining) {
 
     static Map<String, ServerSample> of(TablesView tables) {
         Map<String, ServerSample> all = new HashMap<>();

@@ -101,7 +101,7 @@ public record PageCacheIdentity(String bootId, String mount) {
                 }
             }
         } catch (IOException | InvalidPathException e) {
-            LOG.debug("{} is on no btrfs that can be found", directory, e);
+            LOG.debug("cannot identify the btrfs file system that holds {}", directory, e);
         }
         return "";
     }
