@@ -14,10 +14,12 @@ import java.util.Set;
 import javax.management.JMException;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks through the metrics of a mirror's server that the direct write switch takes effect. */
+@Tag("long")
 final class DirectWritesTest {
     private static final int MIB = 1 << 20;
     private static final int SIZE = 8 * MIB;

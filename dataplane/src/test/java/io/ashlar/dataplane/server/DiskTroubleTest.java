@@ -17,12 +17,14 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that a cluster keeps serving when disks corrupt data or fail. */
 @Timeout(120)
+@Tag("long")
 class DiskTroubleTest {
 
     private static final int SIZE = 8 << 20;

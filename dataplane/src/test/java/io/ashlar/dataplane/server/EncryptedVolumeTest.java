@@ -25,12 +25,14 @@ import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two servers have the master key, and server-1 does not. */
 @Timeout(180)
+@Tag("long")
 class EncryptedVolumeTest {
 
     private static final String TEXT = "the bridge is open at night. ";

@@ -15,12 +15,14 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that clients at the coordinator and at other servers share their volume's rate limit. */
 @Timeout(120)
+@Tag("long")
 class LimitedVolumeTest {
 
     private static final int IOPS = 100;

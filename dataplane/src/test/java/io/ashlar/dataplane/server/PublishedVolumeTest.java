@@ -10,6 +10,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.VolumeView;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Changes a volume's publications while clients are attached, with real servers and sockets (H31).
  */
 @Timeout(120)
+@Tag("long")
 class PublishedVolumeTest {
 
     private static final byte[] OLD = bytes(1);

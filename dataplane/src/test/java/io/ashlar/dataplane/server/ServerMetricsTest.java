@@ -15,12 +15,14 @@ import javax.management.InstanceNotFoundException;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import javax.management.openmbean.CompositeData;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks a server's volume metrics while another server dies and returns. */
 @Timeout(120)
+@Tag("long")
 class ServerMetricsTest {
 
     private static final String AT = "server-2";

@@ -22,6 +22,7 @@ import java.util.concurrent.CountDownLatch;
 import javax.management.JMException;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * serve the volume.
  */
 @Timeout(120)
+@Tag("long")
 final class SnapshotsOfVolumesTest {
 
     private static final int SIZE = 4 << 20;

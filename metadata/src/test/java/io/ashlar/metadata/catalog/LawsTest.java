@@ -32,10 +32,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks invariants of the catalog over thousands of random commands per seed. */
+@Tag("long")
 class LawsTest {
 
     private static final int COMMANDS = 2500;

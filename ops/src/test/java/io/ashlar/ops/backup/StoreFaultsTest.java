@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.ops.backup.StoreScenario.History;
 import io.ashlar.ops.backup.StoreScenario.Operation;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each request of each command fails, loses its reply, lies, or is the last before a kill. */
+@Tag("long")
 class StoreFaultsTest {
     @ParameterizedTest
     @EnumSource

@@ -37,9 +37,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the snapshot commands against an in-memory metadata group with simulated coordinators. */
+@Tag("long")
 class SnapshotCliTest implements MetadataClient {
 
     private static final ServerId SERVER = new ServerId("server-1");

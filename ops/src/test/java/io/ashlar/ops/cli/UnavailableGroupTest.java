@@ -18,11 +18,13 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests commands against a metadata group that cannot answer. */
+@Tag("long")
 class UnavailableGroupTest {
 
     /** Never answers or times out, so only the probe of the peers can end a command. */

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * server and read through another, so that each suite covers both local and forwarded I/O.
  */
 @ExtendWith(OnSharedCluster.class)
+@Tag("long")
 class ClientSuitesIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(1);

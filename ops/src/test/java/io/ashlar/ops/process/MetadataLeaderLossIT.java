@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.ops.report.VolumeReport;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Kills metadata peers while a client writes. The writes must be unaffected (P9). */
 @ExtendWith(OnSharedCluster.class)
+@Tag("long")
 class MetadataLeaderLossIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(1);

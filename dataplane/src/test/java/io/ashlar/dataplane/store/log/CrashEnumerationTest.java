@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * unsynced writes, recovers, and compares the result with the reference model. It also checks that
  * this method catches each planted bug.
  */
+@Tag("long")
 class CrashEnumerationTest {
 
     private static final int STEPS = 220;
