@@ -93,7 +93,8 @@ class JavaApiIT {
     private static boolean isApi(CtClass type) {
         CtClass info = type.getClassPool().getOrNull(type.getPackageName() + ".package-info");
         int nested = type.getName().lastIndexOf('$');
-        return Modifier.isPublic(type.getModifiers())
+        return type.getName().startsWith("io.ashlar.")
+                && Modifier.isPublic(type.getModifiers())
                 && !type.hasAnnotation(Internal.class)
                 && (info == null || !info.hasAnnotation(Internal.class))
                 && (nested < 0
