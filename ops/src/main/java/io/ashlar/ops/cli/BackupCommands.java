@@ -259,7 +259,7 @@ final class BackupCommands {
             name = "repair",
             description = {
                 "Repairs a volume's damaged backups with the blocks that the volume still has.",
-                "It verifies all of them. If one is damaged, it makes a new backup and repairs from that."
+                "It verifies all backups first. If one is damaged, it makes a new backup, and takes the missing blocks from there."
             })
     void repair(@Parameters(paramLabel = "VOLUME") String volume, @Mixin StoreOptions store) {
         run(

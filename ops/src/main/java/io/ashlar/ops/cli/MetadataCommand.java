@@ -300,8 +300,7 @@ final class MetadataCommand implements Runnable {
             description = {
                 "Rebuilds the mapping tables from device descriptions. It writes "
                         + "only the output file.",
-                "If the devices leave a question open, answer it with the options; "
-                        + "until then nothing is written."
+                "If a volume may be incomplete, nothing is written until you accept it or leave it out with the options."
             })
     int rebuild(
             @Parameters(

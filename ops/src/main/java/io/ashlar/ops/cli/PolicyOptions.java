@@ -25,8 +25,7 @@ final class PolicyOptions {
             names = "--min-in-sync",
             paramLabel = "N",
             description =
-                    "The number of in-sync mirrors at which a mirror is no longer "
-                            + "dropped for being slow (default: 1 for a new volume).")
+                    "A slow mirror is not dropped if that would leave fewer than this many in-sync mirrors (default: 1 for a new volume).")
     private Optional<Integer> minInSync = Optional.empty();
 
     @Option(

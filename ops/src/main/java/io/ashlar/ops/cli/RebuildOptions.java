@@ -35,11 +35,13 @@ final class RebuildOptions {
             split = ",",
             paramLabel = "VOLUME",
             description =
-                    "The ids of volumes to recover with the data that the described "
-                            + "devices have.")
+                    "The ids of volumes to recover from the described devices, even if their newest writes may be missing.")
     private Set<Long> accepted = Set.of();
 
-    @Option(names = "--accept-all", description = "Accepts every volume that can be recovered.")
+    @Option(
+            names = "--accept-all",
+            description =
+                    "Recovers every volume that the described devices hold, even if its newest writes may be missing.")
     private boolean acceptAll;
 
     @Option(

@@ -176,8 +176,7 @@ final class ServerCommand implements Runnable {
             paramLabel = "SIZE",
             description =
                     "The maximum off-heap memory per device for caching its block map. "
-                            + "4KiB map 1MiB of data, and the rest of the map is read from disk "
-                            + "on demand (default: 1GiB).")
+                            + "The map needs 4KiB for each 1MiB of data; what does not fit is read from disk on demand (default: 1GiB).")
     private ByteSize mapMemory = new ByteSize(ServerConfig.DEFAULT_MAP);
 
     @Option(

@@ -78,7 +78,8 @@ final class ClonePlans {
         if (volume.lease().epoch() != c.epoch()) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
-                    "volume '%s' is not in epoch %d any more".formatted(volume.name(), c.epoch()));
+                    "the coordinator of volume '%s' has changed since epoch %d, so this request is outdated"
+                            .formatted(volume.name(), c.epoch()));
         }
         // The clone is detached only when all its mirrors are in sync. An out-of-sync mirror lacks
         // the copied data, so it would still need the parent if an override promoted it.

@@ -45,7 +45,7 @@ final class SchedulePlans {
         List<VolumeId> volumes =
                 names.stream().map(name -> SnapshotPlans.volume(tables, name).id()).toList();
         if (new HashSet<>(volumes).size() < volumes.size()) {
-            throw new Refusal(ErrorCode.INVALID, "a volume is named twice");
+            throw new Refusal(ErrorCode.INVALID, "the same volume is listed twice");
         }
         return volumes;
     }
