@@ -6,8 +6,9 @@ import java.util.Arrays;
  * The data of whole blocks, with one CRC32C per block. Checksums are computed where the data enters
  * the system, and accompany it to the disk and back (guarantee P10 in protocol.md).
  *
- * <p>The arrays are on the heap and need no reference counting. The coordinator, links and store
- * share them without copying, so callers must not modify an array after passing it in.
+ * <p>The arrays are on the heap and need no reference counting. The volume's coordinator, the
+ * network connections and the storage engine share them without copying, so callers must not modify
+ * an array after passing it in.
  *
  * @param bytes the data, a multiple of {@link Blocks#SIZE} in length
  * @param checksums the CRC32C of each block, in order

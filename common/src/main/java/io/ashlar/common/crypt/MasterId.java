@@ -3,7 +3,7 @@ package io.ashlar.common.crypt;
 import java.util.regex.Pattern;
 
 /**
- * The non-secret identifier of a master key, written as {@code NAME:PRINT}.
+ * The non-secret identifier of a master key, written as {@code NAME:FINGERPRINT}.
  *
  * @param name the name that the operator gave the key
  * @param print a fingerprint, which distinguishes keys with the same name and reveals nothing about

@@ -6,10 +6,13 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * The set of ids that the metadata group is known to have allocated. Garbage collection on a device
- * deletes data only if its id is in this set. Any other id was allocated either after the set was
- * read, or by an earlier metadata group that kept running after its tables were exported to the
- * current one.
+ * The set of ids that the metadata group is known to have allocated. It keeps garbage collection on
+ * a device from deleting data that may still be needed: data is deleted only if its id is in this
+ * set.
+ *
+ * <p>An id can be missing from the set for two reasons. It may have been allocated after the set
+ * was read. Or the current metadata group was started from an export of an earlier group's tables,
+ * and the earlier group allocated the id after that export.
  *
  * @param below the exclusive upper bound of the set, which is the next id to allocate; 0 for the
  *     empty set

@@ -7,9 +7,9 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Exports the latest metrics sample of each object of one type, such as each volume. It is meant
- * for objects that can only be sampled on their own thread: that thread stores its samples here, so
- * a scrape never has to wait for it. Only one thread may update an instance.
+ * Exports metrics for each object of one type, such as each volume. It is meant for objects whose
+ * state only their own thread may read. That thread stores its latest samples here, so a metrics
+ * scrape never has to wait for the thread. Only one thread may call {@code update}.
  */
 public final class Instances<R extends Record> {
 

@@ -20,18 +20,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A summary of the tables from which the leader builds the {@link Notice} in each heartbeat answer.
- * The notice tells a server which queries to repeat. The summary is computed once for all servers,
- * in one pass over the extents that may need work.
+ * A summary of the pending work and recent changes that storage servers need to learn of. The
+ * leader uses it to build the {@link Notice} in each heartbeat answer, which tells a server which
+ * queries to repeat. The summary is computed once for all servers, in one pass over the extents
+ * that may need work.
  *
  * @param called the servers that must take over a volume, or reread the rows of a volume that they
  *     coordinate
- * @param serversSince the log index at which the servers table was first seen with the rows in
- *     {@code servers}
+ * @param serversSince the log index at which the leader last saw the servers table change
  * @param ended the total number of mirrors and snapshots removed so far
  * @param snapshotsEnded the number of snapshots removed so far
- * @param elsewhere for each server, the number of removed snapshots that it is known not to have
- *     stored, and so need not be notified of
+ * @param elsewhere for each server, how many of the removed snapshots were stored only on other
+ *     servers; the server is not notified of those
  */
 public record Agenda(
         Set<ServerId> called,

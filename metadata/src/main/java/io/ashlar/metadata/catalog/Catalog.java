@@ -17,11 +17,12 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * An in-memory metadata group with one peer and no log, for the simulator and tests. It plans and
- * applies commands with the same code as the Raft group. Not thread-safe.
+ * An in-memory metadata group with one peer and no log, for the simulator and tests. It validates
+ * and applies commands with the same code as the Raft group. Not thread-safe.
  *
- * <p>The caller manages sessions, by submitting {@link Command.ExpireServer} and {@link
- * Command.ReturnServer} according to its own clock (see {@link Sessions}).
+ * <p>This class has no clock, so it does not notice missed heartbeats. The caller must submit
+ * {@link Command.ExpireServer} when a server's session times out, and {@link Command.ReturnServer}
+ * when the server is back (see {@link Sessions}).
  */
 public final class Catalog implements MetadataClient {
 

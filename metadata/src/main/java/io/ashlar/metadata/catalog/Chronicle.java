@@ -33,9 +33,10 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Applies log events to the tables, and records what changed as cluster events: the history for
- * operators that {@code ashlar events} shows. The history is a table of bounded size. Every
- * metadata peer must write identical rows to it, whichever version it runs.
+ * Maintains the cluster's history, which operators see with {@code ashlar events}. It applies each
+ * change from the Raft log to the tables, and records what changed as entries of that history
+ * (cluster events). The history is a table of bounded size. Every metadata peer must write
+ * identical rows to it, whichever version it runs.
  */
 public final class Chronicle {
 

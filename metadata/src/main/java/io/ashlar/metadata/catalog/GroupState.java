@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The state of the metadata group that planning and queries need in addition to the tables.
+ * The state of the metadata group that the leader needs, in addition to the tables, to validate
+ * commands and answer queries.
  *
  * @param peers the metadata peers, as {@code id@host:port}
  * @param leader the id of the leader; empty if there is none

@@ -31,9 +31,9 @@ import java.util.stream.Stream;
  * lease holder in the answer to its next heartbeat. A draining server is told to hand over all its
  * volumes.
  *
- * <p>Requests are kept only in the leader's memory. The tables do not change until the lease holder
- * releases its lease, so the requester repeats its request until then, in case the leader changes.
- * Not thread-safe. Times are nanoseconds of a monotonic clock.
+ * <p>Requests are kept only in the leader's memory, so they are lost if the leader changes. The
+ * requester therefore repeats its request until the lease holder has released the lease. The tables
+ * do not change before then. Not thread-safe. Times are nanoseconds of a monotonic clock.
  */
 public final class Handovers {
 

@@ -16,8 +16,9 @@ import java.util.Optional;
  * kept running after the export, so this advances the ids and epochs beyond any that the old group
  * may have allocated since.
  *
- * @param seconds the time of the import, in seconds since 1970. It is used as the new epoch and
- *     publication number, because all those of the old group are smaller
+ * @param seconds the time of the import, in seconds since 1970. Epochs, and the numbers of
+ *     publications (grants of a volume to a client machine), continue from this value, because it
+ *     is larger than any that the old group has used
  */
 public record NewBeginning(long seconds) {
 

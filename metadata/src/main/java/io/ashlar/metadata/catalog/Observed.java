@@ -18,7 +18,8 @@ import java.util.Set;
  *     and are not chosen as coordinators
  * @param levels the feature level that each metadata peer has reported, keyed by {@code
  *     id@host:port}
- * @param underWay the space on each device that volume creations in flight will take
+ * @param underWay the space on each device that is set aside for volumes whose creation has not
+ *     been applied yet
  * @param nowMillis the leader's clock at its last check, in ms since 1970; 0 before the first check
  */
 public record Observed(

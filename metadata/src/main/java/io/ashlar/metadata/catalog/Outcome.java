@@ -2,7 +2,7 @@ package io.ashlar.metadata.catalog;
 
 import io.ashlar.metadata.api.Answer;
 
-/** The result of applying an event. */
+/** The result of applying an event from the Raft log to the tables. */
 public sealed interface Outcome {
 
     /**

@@ -3,7 +3,10 @@ package io.ashlar.metadata.catalog;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.event.Event;
 
-/** The result of planning a command against the current tables. */
+/**
+ * The leader's decision on a command, based on the current tables: either an immediate answer, or
+ * an event to append to the Raft log.
+ */
 public sealed interface Plan {
 
     /**

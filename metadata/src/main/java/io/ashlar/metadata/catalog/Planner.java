@@ -13,7 +13,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Validates a command and turns it into an event, or into an answer if nothing changes.
+ * Validates a command and turns it into an event for the Raft log, or answers it directly if it
+ * changes nothing. This step is called planning.
  *
  * <p>It runs on the leader and sees only the entries that are already applied. Another command in
  * flight may invalidate the plan, so each event carries preconditions that are checked when it is

@@ -27,9 +27,10 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Plans mirror moves off a draining server, and off a server or device that has been down for
- * longer than the grace period. It first adds a mirror, and removes the old one only when enough
- * others are in sync. It never removes a member of an in-sync set.
+ * Decides which mirrors to move to other devices. It moves them off a draining server, and off a
+ * server or device that has been down for longer than the grace period. It first adds a mirror, and
+ * removes the old one only when enough others are in sync. It never removes a member of an in-sync
+ * set.
  *
  * <p>Every pass plans from the current tables, and does not remember earlier plans. So if a server
  * returns before its mirrors have been replaced, it keeps them, and the replacements are removed as

@@ -14,8 +14,9 @@ import java.util.Optional;
 
 /**
  * Tracks the last heartbeat of each server process, in the leader's memory. Heartbeats are not
- * replicated. Only the expiry and the restoration of a session are, through the commands that
- * {@link #due} returns. Thread-safe. Times are nanoseconds of a monotonic clock.
+ * written to the Raft log. The log records only that a server's session has expired or is alive
+ * again; {@link #due} returns the commands for that. Thread-safe. Times are nanoseconds of a
+ * monotonic clock.
  */
 public final class Sessions {
 

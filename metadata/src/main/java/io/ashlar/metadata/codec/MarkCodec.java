@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Encodes and decodes the trailer that carries log marks (identifiers of committed log entries) on
- * a server's request and on the reply. The marks are used to detect that the metadata group was
- * rolled back. The trailer is appended to the protobuf message, and a parser that does not know it
- * skips it as an unknown field.
+ * Encodes and decodes log marks, which identify committed log entries. A storage server and the
+ * metadata group exchange them in requests and replies, to detect that the group was rolled back.
+ * The marks are in a trailer after the protobuf message, and a parser that does not know it skips
+ * it as an unknown field.
  */
 public final class MarkCodec {
 

@@ -4,7 +4,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.proto.Rows;
 
-/** Encodes and decodes the rows of a copy of the tables. */
+/** Encodes and decodes the rows in an export of the mapping tables. */
 public final class TableRowCodec {
 
     private TableRowCodec() {}

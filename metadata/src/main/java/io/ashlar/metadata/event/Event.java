@@ -39,8 +39,9 @@ import java.util.UUID;
  * the Raft log. A log entry holds one event, or several that are applied in order.
  *
  * <p>Each event carries preconditions. If one no longer holds, the event changes nothing and the
- * command is planned again. An event that allocates ids normally requires the id counters to be
- * unchanged. If it is marked as {@link Stamped#renumbered}, it gets the next free ids instead.
+ * leader validates the command again. An event that allocates ids normally has the precondition
+ * that no other event has allocated ids in the meantime. An event that is marked as {@link
+ * Stamped#renumbered} has no such precondition, and gets the next free ids when it is applied.
  */
 public sealed interface Event {
 

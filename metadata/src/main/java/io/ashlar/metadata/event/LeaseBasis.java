@@ -1,6 +1,9 @@
 package io.ashlar.metadata.event;
 
-/** The reason why a lease was available. It is checked again when the grant is applied. */
+/**
+ * The reason why the leader may grant a volume's lease, for example that the previous holder's
+ * session has expired. It is checked again when the grant is applied.
+ */
 public enum LeaseBasis {
     /** Never granted, or released. */
     FREE,

@@ -6,7 +6,8 @@ package io.ashlar.metadata.event;
  * @param atMillis the leader's clock when it proposed the event, in ms since 1970. It is stored so
  *     that applying the event needs no clock, and is 0 until all metadata peers support timestamps
  * @param renumbered whether new objects get the next free ids at the time when the event is
- *     applied; if false, the id counters must be unchanged since planning
+ *     applied; if false, the event is applied only if no ids were allocated since the leader built
+ *     it
  */
 public record Stamped(Event event, long atMillis, boolean renumbered) {
 

@@ -12,8 +12,8 @@ import java.util.Optional;
  * @param settings the cluster-wide settings
  * @param snapshotsEnded the number of snapshots removed so far; an increase makes servers check
  *     which snapshots to delete
- * @param spared the id ranges that were skipped when the tables were imported, and that this
- *     metadata group never allocates
+ * @param spared the id ranges that this metadata group never allocates, because it was started from
+ *     an export of an earlier group that may have used them
  */
 public record ClusterRow(
         Optional<ClusterId> id,

@@ -2,8 +2,9 @@ package io.ashlar.metadata.model;
 
 /**
  * A version stamp on a device that changes each time its server starts. Both the device and the
- * mapping tables store it. A device that was restored from an image made before the last start has
- * an older stamp than the tables, and is detected by that (protocol.md, "Rolled-back servers").
+ * mapping tables store it. This reveals a device that was restored from an image made before the
+ * last start, because its stamp is older than the one in the tables (protocol.md, "Rolled-back
+ * servers").
  *
  * @param number a counter that increases with every start; 0 for a device that only earlier
  *     versions have opened

@@ -1,8 +1,8 @@
 package io.ashlar.metadata.model;
 
 /**
- * An entry of an extent's epoch history, which says that the changes of {@code epoch} begin at the
- * sequence number {@code firstSeq}.
+ * Records the sequence number at which a lease epoch begins in an extent's sequence of writes. An
+ * extent's epoch history is a list of these entries.
  *
  * @param epoch the lease epoch, at least 1
  * @param firstSeq the first sequence number of that epoch, at least 1

@@ -3,8 +3,8 @@ package io.ashlar.metadata.model;
 import io.ashlar.common.id.ExtentId;
 
 /**
- * A snapshot point: the position of a snapshot in an extent's history. The snapshot contains all
- * changes before this position.
+ * The point in an extent's sequence of writes at which a snapshot was taken, called the snapshot
+ * point. The snapshot contains all changes before this point.
  *
  * @param epoch the epoch in which the snapshot was taken
  * @param seq the sequence number of the snapshot itself, which consumes a sequence number just as a

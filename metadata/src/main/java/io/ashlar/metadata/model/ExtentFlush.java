@@ -6,7 +6,7 @@ import io.ashlar.common.id.ExtentId;
  * A coordinator's report that a flush of an extent has completed on all in-sync mirrors.
  *
  * @param leaseEpoch the epoch in which the flush completed; the report is ignored if an operator
- *     has overridden the in-sync set since
+ *     has since replaced the in-sync set by force
  */
 public record ExtentFlush(ExtentId extent, long leaseEpoch, FlushedPosition position) {
 

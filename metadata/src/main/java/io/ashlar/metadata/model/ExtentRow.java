@@ -8,13 +8,16 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A row of the mirrors table, which maps an extent to its mirrors. An activation is the last step
- * of a coordinator's takeover, which starts a new epoch for the extent. It is called lossy if
- * writes may have been lost.
+ * A row of the mirrors table, which maps an extent to its mirrors.
+ *
+ * <p>When a coordinator takes over a volume, its last step is to start a new epoch for each extent.
+ * This step is called an activation. An activation is lossy if writes may have been lost before it.
+ * That happens when all in-sync mirrors lost power (guarantee P5 in protocol.md), or when an
+ * operator replaced the in-sync set by force, which is called an override (guarantee P6).
  *
  * @param id the key
  * @param volume the volume that the extent belongs to
- * @param index the extent's position in the volume, from 0
+ * @param index the extent's index in the volume, from 0
  * @param mirrors the logical ids of all its mirrors, in placement order
  * @param inSync the mirrors that have every acknowledged write; a non-empty subset of {@code
  *     mirrors}
@@ -22,20 +25,19 @@ import java.util.stream.Stream;
  * @param history the first sequence number of each epoch. Epochs and sequence numbers both increase
  *     strictly. The list is empty before the first activation, and has at most {@link #MOST_EPOCHS}
  *     entries
- * @param lossyActivations the number of activations after all in-sync mirrors lost power (guarantee
- *     P5 in protocol.md), or after an operator's override (guarantee P6); a rebuild of the tables
- *     also counts as one
+ * @param lossyActivations the number of lossy activations; a rebuild of the tables also counts as
+ *     one
  * @param lossesTold the number of lossy activations that were reported to clients
  * @param retiring the mirrors to remove once enough others are in sync
  * @param planVersion the number of changes of {@code mirrors} and {@code retiring}, for
  *     compare-and-set
  * @param overrides the newest {@link #MOST_OVERRIDES} operator overrides, oldest first
- * @param flushed a position that all in-sync mirrors have flushed; it is a few seconds behind their
- *     actual position
+ * @param flushed a point in the sequence of writes up to which all in-sync mirrors have flushed; it
+ *     lags a few seconds behind the mirrors
  * @param rolledBack the in-sync mirrors that were rolled back to an older state. They serve no
  *     requests, and the next takeover removes them from the set
- * @param losses the positions of the lossy activations; valid only if {@link #lossesRecorded} is
- *     true
+ * @param losses the epoch and first sequence number of each lossy activation; valid only if {@link
+ *     #lossesRecorded} is true
  */
 public record ExtentRow(
         ExtentId id,

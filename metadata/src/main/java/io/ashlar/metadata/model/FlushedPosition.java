@@ -1,9 +1,9 @@
 package io.ashlar.metadata.model;
 
 /**
- * A position (epoch and sequence number) up to which an extent is known to be flushed. Every
- * in-sync mirror has reached it on stable storage. So if the data of an in-sync mirror ends before
- * this position, that mirror was rolled back (protocol.md, "Rolled-back servers").
+ * The point in an extent's sequence of writes up to which every in-sync mirror is known to have
+ * flushed. It is used to detect rollbacks: an in-sync mirror that lacks a write up to this point
+ * must have been restored to an older state (protocol.md, "Rolled-back servers").
  *
  * @param epoch a lower bound on the epoch in which the change at {@code seq} was written; 0 if
  *     unknown

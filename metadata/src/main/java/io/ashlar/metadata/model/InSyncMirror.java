@@ -8,7 +8,8 @@ import io.ashlar.common.id.VolumeId;
  * rolled back to an older state.
  *
  * @param setVersion the version of the extent's in-sync set
- * @param flushed the position that the mirror must have reached
+ * @param flushed the point in the extent's sequence of writes up to which the mirror is known to
+ *     have flushed; if it has fewer writes, it was rolled back
  */
 public record InSyncMirror(
         MirrorId mirror, VolumeId volume, long setVersion, FlushedPosition flushed) {}

@@ -8,7 +8,7 @@ import java.util.List;
  * A row of the jobs table. A job periodically backs up snapshots of volumes. Each run is executed
  * by a separate process, called a runner.
  *
- * @param id the key, which the job's snapshots store in their {@code schedule} field
+ * @param id the key; each snapshot that the job creates has this id in its {@code schedule} field
  * @param volumes the volumes to snapshot at the same instant, in the order in which they were given
  * @param recurrence the times at which runs are due
  * @param task the backup settings for each run

@@ -4,16 +4,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Records where in an extent's history writes may have been lost. Each entry is the epoch and first
- * sequence number of a lossy activation, which is a takeover after a power loss on all in-sync
- * mirrors or after an override. A write may have been lost only if some entry has a later epoch
- * than the write, and a first sequence number at or below the write's. The extent's epoch history
- * cannot answer this, because it merges old epochs whether or not they lost data.
+ * Records which writes to an extent may have been lost. Writes can be lost when all in-sync mirrors
+ * lose power, or when an operator gives up on lost in-sync mirrors. The next coordinator then
+ * starts a new epoch from the data that is left, which is called a lossy activation. Each entry
+ * holds that epoch and its first sequence number.
  *
- * <p>A metadata peer of an earlier version drops this list when it writes the row. The list is
- * therefore complete only while {@code count} equals the row's {@link ExtentRow#lossyActivations}.
+ * <p>An entry means that writes of earlier epochs may be lost from that sequence number on. All
+ * other writes are intact. The extent's list of epochs cannot provide this information, because old
+ * epochs in it are merged whether or not they lost data.
  *
- * @param count the number of lossy activations that the list covers
+ * <p>A metadata peer that runs an earlier version drops this record when it updates the extent's
+ * row. The entries are therefore complete only while {@code count} equals the extent's {@link
+ * ExtentRow#lossyActivations}.
+ *
+ * @param count the number of lossy activations that the entries cover
  * @param starts the entries, at most {@link #MOST}; their epochs and sequence numbers both increase
  *     strictly
  */

@@ -4,9 +4,9 @@ import io.ashlar.common.id.MirrorId;
 import java.util.List;
 
 /**
- * Records an override: an operator gave up on lost in-sync mirrors so that an extent can be served
- * again, although they may hold acknowledged writes that no other mirror has (guarantee P6 in
- * protocol.md).
+ * Records an override, in which an operator gave up on an extent's lost in-sync mirrors so that the
+ * extent can be served again. The lost mirrors may hold acknowledged writes that no other mirror
+ * has (guarantee P6 in protocol.md).
  *
  * @param epoch the volume's lease epoch after the override; the next coordinator has a later epoch
  * @param setVersion the version of the in-sync set that was replaced

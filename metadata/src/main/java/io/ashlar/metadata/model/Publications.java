@@ -5,12 +5,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The nodes (client machines) that a volume is published to. If the list is not empty, only these
- * nodes may use the volume. A coordinator uses the same list for its whole lease epoch, so a change
- * makes it start a new epoch.
+ * The list of nodes (client machines) that were granted access to a volume. Each grant is called a
+ * publication. If the list is not empty, only these nodes may use the volume. A coordinator uses
+ * the same list for its whole lease epoch, so a change makes it start a new epoch.
  *
- * @param changes the number of changes of the list, from which new publications also take their
- *     numbers
+ * @param changes a counter that increases with each change of the list; a new publication uses the
+ *     new value as its id
  */
 public record Publications(long changes, List<Publication> rows) {
 

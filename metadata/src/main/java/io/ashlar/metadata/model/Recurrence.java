@@ -4,7 +4,7 @@ import io.ashlar.common.config.Period;
 import java.time.Duration;
 
 /**
- * A series of periodic due times. Times are in ms since 1970.
+ * The times at which a periodic task is due. Times are in ms since 1970.
  *
  * @param every the period
  * @param atSeconds the time of day of one due time, in seconds after midnight UTC; the others are

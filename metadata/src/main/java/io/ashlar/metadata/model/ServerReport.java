@@ -15,7 +15,8 @@ import java.util.Set;
  * @param version the server's software version; empty if it is not reported
  * @param unreached the live servers that this server cannot reach
  * @param devices the used and free space of its devices, where known
- * @param reconnected the numbers of the reconnect requests that it has carried out
+ * @param reconnected the ids of the requests to reconnect a volume's clients that it has carried
+ *     out
  * @param volumes the activity of the volumes that it serves or resyncs, limited to the {@link
  *     #MOST_VOLUMES} busiest
  * @param abilities the server's feature level, such as {@link #SNAPSHOTS}. Each level includes the

@@ -14,7 +14,7 @@ import java.util.UUID;
  * @param peerAddress the address to which other servers connect
  * @param nbdAddress the address to which clients connect
  * @param state the state of its session
- * @param nonce the nonce of the process that registered last
+ * @param nonce the random value that identifies the server's most recently registered process
  * @param draining whether all its mirrors are being moved elsewhere
  */
 public record ServerRow(

@@ -11,12 +11,13 @@ import java.util.Optional;
  * @param id the key, together with the volume
  * @param volume the volume that the snapshot belongs to
  * @param name the snapshot's name, which is unique among the volume's snapshots
- * @param sizeBytes the volume's size in the epoch in which the snapshot was taken; until it is
- *     taken, the volume's size when the snapshot was requested
+ * @param sizeBytes the size that the volume's coordinator was using when it took the snapshot.
+ *     Until then, this is the volume's size at the time of the request
  * @param atMillis when the snapshot was requested, in ms since 1970; for display only
- * @param cuts the snapshot point in each extent, in extent order; empty until the snapshot is taken
- * @param origin the volume's parent snapshot at the time of the request, which supplies the blocks
- *     that the volume had not written
+ * @param cuts for each extent in order, the point in its sequence of writes at which the snapshot
+ *     was taken; empty until the snapshot is taken
+ * @param origin the volume's parent snapshot, if the volume was a clone when this snapshot was
+ *     requested; the parent supplies the blocks that the clone had not written
  * @param heirs the reference count: the number of clones, and snapshots of clones, that have this
  *     snapshot as their parent
  * @param deleted whether the snapshot was deleted, and is kept only because it is still referenced

@@ -4,9 +4,9 @@ import io.ashlar.common.id.VolumeId;
 import java.util.UUID;
 
 /**
- * A row of any primary table, that is, a table that is not derived from others. An export of the
- * tables consists of these rows. It omits the indexes, which are rebuilt from the rows, and the
- * cluster events.
+ * One row in an export of the mapping tables. It can belong to any table that is not derived from
+ * other tables. An export omits the indexes, because they are rebuilt from these rows. It also
+ * omits the cluster's event history.
  */
 public sealed interface TableRow {
 

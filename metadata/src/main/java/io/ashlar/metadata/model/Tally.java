@@ -6,8 +6,9 @@ package io.ashlar.metadata.model;
  * @param volumes the number of volumes that are not deleted
  * @param mirrorsGone the number of mirrors removed so far; an increase makes servers check which
  *     mirrors to delete. The value may differ between metadata peers
- * @param level the highest feature level of any applied event. The leader writes an event only if
- *     all metadata peers support it, so even a peer that is down now is known to support this level
+ * @param level the highest feature level (version of the log format) of any applied event. Every
+ *     metadata peer supports this level, even one that is down now, because the leader writes an
+ *     event only if all peers support it
  */
 public record Tally(int volumes, long mirrorsGone, int level) {
 

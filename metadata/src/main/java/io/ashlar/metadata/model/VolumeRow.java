@@ -16,8 +16,9 @@ import java.util.stream.Stream;
  * @param extents the extents, in the order of their offsets
  * @param policy the volume's redundancy, rate limits and encryption key
  * @param lease the volume's current coordinator and epoch
- * @param grownIn the lease epoch during which the size, publications or policy last changed; 0 if
- *     they never did. The coordinator of that epoch still works with the old values
+ * @param grownIn the lease epoch during which the size, the policy or the list of permitted nodes
+ *     last changed; 0 if none of them ever changed. The coordinator of that epoch still works with
+ *     the old values
  * @param origin the parent snapshot of a clone, which supplies its unwritten blocks; empty for any
  *     other volume, whose unwritten blocks read as zeros
  * @param deleted whether the volume was deleted, and is kept only for clones of its snapshots

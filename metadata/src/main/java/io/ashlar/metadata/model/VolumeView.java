@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * All rows of one volume, read at one log index.
+ * A consistent view of one volume's metadata: its rows from all tables, read at one log index.
  *
  * @param volume the volume's row
  * @param extents the rows of its extents, in order
@@ -14,9 +14,10 @@ import java.util.Map;
  * @param servers the servers that the locations and the lease refer to
  * @param snapshots its snapshots in the order of their creation, including deleted ones that are
  *     kept for clones
- * @param originCuts the snapshot points, in extent order, of the parent snapshot that the volume or
- *     one of its snapshots refers to; empty if there is no parent, or if the leader runs an earlier
- *     version
+ * @param originCuts for each extent of the parent snapshot, the point in the sequence of writes at
+ *     which that snapshot was taken. The parent is the snapshot that this volume was cloned from,
+ *     and is included while the volume or one of its snapshots refers to it. The list is empty if
+ *     there is no parent, or if the leader runs an earlier version
  */
 public record VolumeView(
         VolumeRow volume,

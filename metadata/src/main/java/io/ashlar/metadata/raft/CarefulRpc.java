@@ -17,8 +17,9 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * Ratis' gRPC transport, extended with {@link GuardedLogAppender}, {@link DurableAppends}, {@link
- * ElectionGuard} and {@link RollbackCheck}. Ratis instantiates it by class name.
+ * Ratis' gRPC transport, with added safety checks for replication, elections and rollbacks: {@link
+ * GuardedLogAppender}, {@link DurableAppends}, {@link ElectionGuard} and {@link RollbackCheck}.
+ * Ratis instantiates it by class name.
  */
 public final class CarefulRpc implements RpcType {
 

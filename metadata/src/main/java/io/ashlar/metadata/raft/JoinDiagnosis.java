@@ -10,9 +10,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Checks whether a new peer has joined the group, on behalf of {@link Membership#add}. It works
- * only from what the leader and the new peer report about themselves. A correctly started peer
- * joins by itself; if a peer does not, this class explains why.
+ * Checks whether a new peer has joined the group, and explains why if it has not. A correctly
+ * started peer joins by itself, so {@link Membership#add} uses this class to follow its progress.
+ * The only inputs are what the leader and the new peer report about themselves.
  */
 final class JoinDiagnosis {
 

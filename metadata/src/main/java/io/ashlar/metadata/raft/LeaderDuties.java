@@ -67,7 +67,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the leader's periodic work: it initializes the cluster once, expires and restores the
- * servers' sessions, and plans mirror repairs, scheduled snapshots and backup jobs. One thread
+ * servers' sessions, and starts mirror repairs, scheduled snapshots and backup jobs. One thread
  * checks for due work at the intervals of a {@link DutyTimer}, and proposes the resulting commands
  * through the log.
  *

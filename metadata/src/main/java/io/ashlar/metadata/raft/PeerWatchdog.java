@@ -20,9 +20,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Detects that this metadata peer is a duplicate of a running one, for example on a cloned virtual
- * machine, and halts it. The sign is that no leader has ever contacted this process, while the
- * other peers get responses from its address: another process must be answering there. The watchdog
- * also saves the {@link KnownCommits}. It runs once a second on its own thread.
+ * machine, and halts it. A process is a duplicate if no leader has ever contacted it, although the
+ * other peers get responses from its address. In that case another process must be answering there.
+ * The watchdog also saves the other peers' commit indexes ({@link KnownCommits}) to disk. It runs
+ * once a second on its own thread.
  */
 final class PeerWatchdog implements AutoCloseable {
 

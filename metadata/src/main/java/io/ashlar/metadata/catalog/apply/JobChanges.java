@@ -18,9 +18,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Applies the events of backup jobs and of the runners that execute them. A run consists of three
- * things in the tables: the job's running state, the reference to the job in its runner's row, and
- * the job's temporary snapshots. An event that ends a run removes all three atomically.
+ * Applies the events of backup jobs and of the runners that execute them. While a job runs, the
+ * tables record this in three places: the job's row is marked as running, the runner's row refers
+ * to the job, and the job has temporary snapshots. An event that ends a run clears all three
+ * atomically.
  */
 final class JobChanges {
     /**

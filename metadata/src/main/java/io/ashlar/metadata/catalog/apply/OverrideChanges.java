@@ -12,7 +12,11 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Tables;
 import java.util.Optional;
 
-/** Applies operator overrides (protocol.md, "Overrides"; P6). */
+/**
+ * Applies overrides to the tables. With an override, an operator gives up on an extent's lost
+ * in-sync mirrors, so that the remaining mirrors can serve it again (protocol.md, "Overrides" and
+ * guarantee P6).
+ */
 final class OverrideChanges {
 
     private OverrideChanges() {}

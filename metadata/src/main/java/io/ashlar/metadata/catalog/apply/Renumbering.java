@@ -17,9 +17,9 @@ import java.util.List;
  * Rewrites the ids that an event allocates, so that they are the next free ids at the time when the
  * event is applied.
  *
- * <p>Concurrent commands are planned against the same tables and choose the same ids, so without
- * renumbering only the first of their events could be applied. An id that was already allocated
- * when the event was planned refers to an existing object, and is not changed.
+ * <p>The leader builds the events of concurrent commands from the same tables, and so picks the
+ * same new ids for all of them. Without renumbering, only the first of these events could be
+ * applied. The ids of objects that already existed when the event was built are not changed.
  */
 public final class Renumbering {
 

@@ -14,8 +14,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Applies two kinds of report: how far extents are flushed, and which mirrors were rolled back to
- * an older state. Neither changes an in-sync set (hazard H3 in protocol.md).
+ * Records two kinds of report in the tables. One says up to which write an extent is flushed. The
+ * other says which mirrors were rolled back to an older state. Neither changes an in-sync set,
+ * because that must not happen without the coordinator's knowledge (hazard H3 in protocol.md).
  */
 final class RollbackChanges {
     private RollbackChanges() {}

@@ -14,7 +14,8 @@ import java.util.OptionalLong;
 
 /**
  * Applies the events that concern servers, such as registration and session expiry. They change
- * server and device rows, but never an in-sync set (hazard H3 in protocol.md).
+ * server and device rows, but never an in-sync set, because that must not change without the
+ * coordinator's knowledge (hazard H3 in protocol.md).
  */
 final class ServerChanges {
 

@@ -17,7 +17,7 @@ import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 import java.util.Optional;
 
-/** Applies the planning, completion and deletion of snapshots. */
+/** Applies the events that record that a snapshot was requested, taken or deleted. */
 final class SnapshotChanges {
 
     private SnapshotChanges() {}

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Applies the events that advance a snapshot group to its next stage, or that abandon snapshots
- * which are not taken yet.
+ * Applies the events that record the progress of a snapshot group, which captures several volumes
+ * at the same instant. It also applies the events that cancel a snapshot that was requested but not
+ * yet taken.
  */
 final class SnapshotGroupChanges {
 

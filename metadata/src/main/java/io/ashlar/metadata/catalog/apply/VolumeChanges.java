@@ -16,7 +16,10 @@ import io.ashlar.metadata.table.Tables;
 import java.util.List;
 import java.util.Optional;
 
-/** Applies the creation, growth, reconfiguration, publication and deletion of volumes. */
+/**
+ * Applies the events that create, grow, reconfigure or delete a volume, or that change which client
+ * machines may use it.
+ */
 final class VolumeChanges {
 
     private VolumeChanges() {}

@@ -15,7 +15,10 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Optional;
 
-/** Plans the creation of clones, and their detachment from the parent snapshot. */
+/**
+ * Validates the commands that create a clone or detach it from its parent snapshot, and turns them
+ * into log events.
+ */
 final class ClonePlans {
 
     /** The maximum depth of a clone chain. A read may have to visit every ancestor. */

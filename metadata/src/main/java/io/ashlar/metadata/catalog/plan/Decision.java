@@ -3,7 +3,10 @@ package io.ashlar.metadata.catalog.plan;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.event.Event;
 
-/** The result of planning a command. The parent package converts it to its public {@code Plan}. */
+/**
+ * The leader's decision on a command: either an immediate answer, or an event to append to the Raft
+ * log. The parent package converts it to its public {@code Plan}.
+ */
 public sealed interface Decision {
 
     /**

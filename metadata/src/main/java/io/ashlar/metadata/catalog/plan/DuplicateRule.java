@@ -10,8 +10,9 @@ import java.util.List;
 
 /**
  * Refuses the registration of a duplicate server process, such as one on a cloned virtual machine.
- * The duplicate cannot register while the original is alive. If a duplicate has replaced the
- * original, the original cannot register again, because its devices are then outdated.
+ * The duplicate cannot register while the original is alive. If the duplicate registers while the
+ * original is down, the original is refused from then on, because the data on its devices is
+ * outdated.
  */
 final class DuplicateRule {
     private DuplicateRule() {}

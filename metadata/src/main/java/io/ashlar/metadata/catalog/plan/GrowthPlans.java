@@ -21,7 +21,7 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 
-/** Plans the growth of volumes. */
+/** Validates the commands that grow a volume, and turns them into log events. */
 final class GrowthPlans {
 
     private GrowthPlans() {}

@@ -27,7 +27,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** Plans the commands for backup jobs and for the runners that execute them. */
+/**
+ * Validates the commands for backup jobs and for the runners (the processes that execute them), and
+ * turns them into log events.
+ */
 final class JobPlans {
     /**
      * The maximum number of jobs. Together with the limit on runners, it bounds the size of the

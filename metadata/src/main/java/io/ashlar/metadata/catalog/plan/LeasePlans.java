@@ -21,7 +21,11 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Optional;
 
-/** Plans grants and releases of leases (protocol.md, "Coordinator to metadata group"; H13). */
+/**
+ * Validates requests to acquire or release a volume's lease, and turns them into log events
+ * (protocol.md, "Coordinator to metadata group"). A new lease holder always gets a new epoch, even
+ * if it is a restarted process of the same server (hazard H13).
+ */
 final class LeasePlans {
 
     private LeasePlans() {}

@@ -11,10 +11,11 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * Turns a coordinator's in-sync set changes into events. Their preconditions (lease epoch and set
- * version) are not checked here, but when the events are applied. Every answer thus follows the
- * order of the log. If the leader answered directly, it could answer a resent proposal out of
- * order.
+ * Turns a coordinator's requests to change in-sync sets into log events. Their preconditions (the
+ * lease epoch and the set's version) are checked only when the events are applied, so that all
+ * answers follow the order of the log. If the leader checked them here and answered at once, the
+ * answer to a resent request could overtake the original request, which may still be waiting in the
+ * log.
  */
 final class MemberPlans {
 

@@ -14,7 +14,7 @@ import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Turns the mirror changes that {@code Repairs} proposes into events. */
+/** Turns the additions and removals of mirrors that {@code Repairs} proposes into log events. */
 final class MirrorPlans {
 
     private MirrorPlans() {}

@@ -18,9 +18,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Plans operator overrides, which replace an extent's in-sync set after its members are lost
- * (guarantee P6 in protocol.md). An override cannot be forced while a reachable in-sync mirror can
- * serve the volume without data loss.
+ * Validates an operator's override, and turns it into a log event. An override replaces an extent's
+ * in-sync set after its members are lost, and may lose writes (guarantee P6 in protocol.md). It is
+ * refused while a reachable in-sync mirror can serve the volume without data loss.
  */
 final class OverridePlans {
 

@@ -14,7 +14,10 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 
-/** Plans changes of a volume's policy: its mirror count, rate limits and key wrapping. */
+/**
+ * Validates changes of a volume's policy, and turns them into log events. The policy consists of
+ * the mirror count, the rate limits and the wrapped encryption key.
+ */
 final class PolicyPlans {
 
     private PolicyPlans() {}

@@ -17,8 +17,9 @@ import io.ashlar.metadata.table.TablesView;
 import java.util.Optional;
 
 /**
- * Plans the commands that publish a volume to a node, or revoke that. A published volume may be
- * used only by the nodes (client machines) that it is published to.
+ * Validates the commands that grant a node (a client machine) access to a volume or revoke that
+ * access, and turns them into log events. Such a grant is called a publication. Once a volume has
+ * publications, only those nodes may use it.
  */
 final class PublicationPlans {
 

@@ -21,8 +21,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Plans the permanent removal of servers and devices. A server or device that still has mirrors
- * cannot be removed, even by force, because an operator may need those mirrors for recovery.
+ * Validates the commands that permanently remove a server or device, and turns them into log
+ * events. A server or device that still has mirrors cannot be removed, even by force, because an
+ * operator may need those mirrors for recovery.
  */
 final class RemovalPlans {
 

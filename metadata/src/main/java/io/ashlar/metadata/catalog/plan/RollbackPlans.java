@@ -15,7 +15,7 @@ import java.util.List;
 
 /**
  * Validates the two commands with which servers help to detect rollbacks, and turns them into log
- * events. With the first, a coordinator reports the position up to which its extents are flushed.
+ * events. With the first, a coordinator reports up to which write each of its extents is flushed.
  * With the second, a server reports that its mirrors were restored to an older state (protocol.md,
  * "Rolled-back servers").
  */

@@ -22,7 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 
-/** Plans the commands of snapshot schedules. */
+/** Validates the commands for snapshot schedules, and turns them into log events. */
 final class SchedulePlans {
 
     /** The timestamp in snapshot names. It sorts chronologically, and is marked as UTC. */

@@ -25,7 +25,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/** Plans the commands for servers, their sessions and their devices. */
+/**
+ * Validates the commands for servers, their sessions and their devices, and turns them into log
+ * events.
+ */
 final class ServerPlans {
 
     private static final int MAX_DEVICES = 256;

@@ -17,7 +17,11 @@ import io.ashlar.metadata.table.TablesView;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Plans the stages of a snapshot group, and abandons snapshots that are not taken yet. */
+/**
+ * Validates the commands that report the progress of a snapshot group (snapshots of several volumes
+ * at the same instant), and turns them into log events. It does the same for commands that cancel a
+ * snapshot that was requested but not yet taken.
+ */
 final class SnapshotGroupPlans {
 
     private SnapshotGroupPlans() {}

@@ -28,7 +28,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Plans the creation, completion and deletion of snapshots. */
+/**
+ * Validates the commands that request a snapshot, report it as taken, or delete it, and turns them
+ * into log events.
+ */
 public final class SnapshotPlans {
 
     /** The maximum number of snapshots of a volume. It bounds the size of a volume's view. */

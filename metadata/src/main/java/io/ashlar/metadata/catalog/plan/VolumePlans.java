@@ -29,7 +29,7 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
-/** Plans the creation and deletion of volumes. */
+/** Validates the commands that create or delete a volume, and turns them into log events. */
 final class VolumePlans {
 
     static final long MIN_EXTENT = 1L << 20;

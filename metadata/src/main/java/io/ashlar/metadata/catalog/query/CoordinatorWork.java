@@ -21,10 +21,10 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Finds volumes with pending work for a coordinator: a resync, a mirror move, an operator's
- * override, a planned snapshot, or a copy from a parent snapshot. If such a volume has no
- * coordinator, a server must take it over. Otherwise its coordinator must reread the volume's rows
- * to learn of the work.
+ * Finds volumes with pending work for a coordinator: a resync, a mirror move, an in-sync set that
+ * an operator has replaced, a requested snapshot, or a clone that must copy blocks from its parent
+ * snapshot. If such a volume has no coordinator, a server must take it over. Otherwise its
+ * coordinator must reread the volume's metadata to learn of the work.
  */
 public final class CoordinatorWork {
 

@@ -12,7 +12,10 @@ import io.ashlar.metadata.table.TablesView;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Determines which servers and devices are reachable, once for all their mirrors. */
+/**
+ * Determines which servers and devices are reachable. It reads their states once, so that many
+ * mirrors can then be checked cheaply.
+ */
 public final class Availability {
 
     private final TablesView tables;

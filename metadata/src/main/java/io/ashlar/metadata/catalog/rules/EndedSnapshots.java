@@ -10,9 +10,9 @@ import java.util.Optional;
 
 /**
  * A ring buffer of the most recently removed snapshots, so that servers can learn of a deletion
- * without listing all remaining snapshots. The buffer may have gaps, because a metadata peer of an
- * earlier version counts deletions without recording them. Every row therefore carries the sequence
- * number of its deletion, from which readers detect a gap.
+ * without listing all remaining snapshots. The buffer may have gaps, because a metadata peer that
+ * runs an earlier version only counts deletions, and does not add them to the buffer. The entries
+ * are therefore numbered, so that readers can detect a gap.
  */
 public final class EndedSnapshots {
 

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks on backup jobs that the planner, the applier and queries share, so that they all get the
- * same result.
+ * Checks on backup jobs. The same checks are used to validate commands, to apply events and to
+ * answer queries, so that all three get the same result.
  */
 public final class JobRule {
 

@@ -10,14 +10,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The leader's in-memory state, as input for planning and queries. None of it is replicated. The
- * collections are not copied.
+ * The leader's in-memory state, which it uses to validate commands and answer queries. None of it
+ * is replicated. The collections are not copied.
  *
  * @param peers the metadata peers, as {@code id@host:port}; empty if the caller does not know them
  * @param levels the feature level that each metadata peer has reported
  * @param reports the last heartbeat report of each live server
  * @param cutOff live servers that are partitioned from most of the others
- * @param inFlight the space on each device that volume creations in flight will take
+ * @param inFlight the space on each device that is set aside for volumes whose creation has not
+ *     been applied yet
  * @param nowMillis the leader's clock, in milliseconds since 1970
  */
 public record LeaderView(

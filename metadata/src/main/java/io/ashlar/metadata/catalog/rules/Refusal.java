@@ -4,8 +4,8 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Answer;
 
 /**
- * Aborts the planning of a command with a rejection. It is always converted to an answer inside the
- * catalog.
+ * The exception that rejects a command during its validation. It never reaches a client as an
+ * exception: the catalog always converts it to an answer.
  */
 public final class Refusal extends RuntimeException {
 

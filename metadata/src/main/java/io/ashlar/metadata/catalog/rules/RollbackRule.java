@@ -8,8 +8,9 @@ import io.ashlar.metadata.table.TablesView;
 import java.util.Optional;
 
 /**
- * Validates the reports of how far extents are flushed, and of which mirrors were rolled back. The
- * planner and the applier share these checks.
+ * Validates two kinds of report: up to which write an extent is flushed, and which mirrors were
+ * rolled back to an older state. The same checks run when the leader receives a report and when the
+ * resulting event is applied.
  */
 public final class RollbackRule {
 

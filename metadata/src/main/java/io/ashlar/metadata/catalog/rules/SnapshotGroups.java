@@ -19,7 +19,8 @@ import java.util.Optional;
  * <ol>
  *   <li>Each coordinator reports that it is ready.
  *   <li>Once all are ready, each holds back its volume's writes, and reports that.
- *   <li>Once all are holding back writes, each sets its snapshot point and releases the writes.
+ *   <li>Once all are holding back writes, each marks the snapshot's place in its volume's sequence
+ *       of writes (the snapshot point), and lets the writes continue.
  * </ol>
  *
  * <p>A coordinator that has reached step 2 either finishes or abandons the group, and never starts

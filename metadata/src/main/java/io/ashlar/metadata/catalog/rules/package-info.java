@@ -1,9 +1,10 @@
 /**
- * Checks and lookups that the planner, the applier and queries share: mirror placement, the rules
- * for granting leases, which servers have which master keys, and lookups across the tables.
+ * Checks and lookups that are used to validate commands, to apply events and to answer queries:
+ * mirror placement, the rules for granting leases, which servers have which master keys, and
+ * lookups across the tables.
  *
- * <p>The applier calls some of these checks. Their results for given tables must never change, or
- * metadata peers of different versions would diverge.
+ * <p>Some of these checks run when an event is applied. A later version must never change their
+ * results, or metadata peers of different versions would diverge.
  */
 @Internal
 @NullMarked

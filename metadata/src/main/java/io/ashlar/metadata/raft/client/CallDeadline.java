@@ -12,8 +12,11 @@ import org.apache.ratis.util.TimeDuration;
 /**
  * A Ratis retry policy that enforces the deadline of the current thread's call. The deadline is
  * thread-local, because Ratis consults the policy on the calling thread but does not tell it which
- * call is being retried. The backoff grows with the time since the group last answered, because
- * storage servers keep retrying throughout an outage and each attempt opens a connection.
+ * call is being retried.
+ *
+ * <p>The longer the group has not answered, the longer the delay between retries. This limits the
+ * load during an outage, in which storage servers keep retrying and each attempt opens a
+ * connection.
  */
 public final class CallDeadline implements RetryPolicy {
 

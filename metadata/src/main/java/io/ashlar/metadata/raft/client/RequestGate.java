@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * turns, so that only one attempt is made per retry interval. As soon as any call is answered, all
  * waiting callers proceed. A call whose deadline passes while it waits is not sent. Thread-safe.
  *
- * <p>A retry waits for its turn inside the retry policy. Ratis chooses a peer only after the policy
- * has returned, so the choice is not outdated by the wait.
+ * <p>A retry waits for its turn inside Ratis' retry policy, that is, before Ratis chooses which
+ * peer to contact. Ratis therefore chooses the peer from up-to-date information, however long the
+ * wait was.
  */
 public final class RequestGate implements RetryPolicy {
 

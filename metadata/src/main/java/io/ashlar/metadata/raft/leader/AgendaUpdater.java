@@ -12,10 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the leader's {@link Agenda}, the pending work of each storage server, up to date.
- * Recomputing it is slow when many volumes are degraded, so this runs on its own thread and does
- * not delay session checks. Each computation is followed by a pause four times as long, which
- * limits the thread to a fifth of a core. Thread-safe.
+ * Recomputes the leader's summary of the pending work of each storage server ({@link Agenda}). The
+ * computation is slow when many volumes are degraded, so this runs on its own thread and does not
+ * delay session checks. Each computation is followed by a pause four times as long, which limits
+ * the thread to a fifth of a core. Thread-safe.
  */
 public final class AgendaUpdater implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AgendaUpdater.class);

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Times the polling loop of {@code LeaderDuties}. A leader polls 20 times per session timeout, and
- * does its more expensive planning on every fifth poll. One thread polls; any thread may call
+ * runs its more expensive checks only on every fifth poll. One thread polls; any thread may call
  * {@link #wakeUp}.
  */
 public final class DutyTimer {

@@ -9,10 +9,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Proposes the commands that the leader generates itself, such as session expiries. Each poll
- * generates a command again until it has been applied, so this class skips commands that are
- * already in flight. It also batches session changes, because a thousand sessions may expire or be
- * restored at once. Not thread-safe.
+ * Proposes the commands that the leader generates itself, such as session expiries. The leader's
+ * periodic check generates the same command again and again until it has been applied, so this
+ * class skips commands that are already in flight. It also batches session changes, because a
+ * thousand sessions may expire or be restored at once. Not thread-safe.
  */
 public final class LeaderCommands {
     /**

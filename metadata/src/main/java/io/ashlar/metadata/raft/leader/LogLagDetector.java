@@ -1,8 +1,9 @@
 package io.ashlar.metadata.raft.leader;
 
 /**
- * Detects log entries that wait too long for their next step, such as being written or applied. Not
- * thread-safe. The caller supplies the time, as nanoseconds of a monotonic clock.
+ * Detects that one stage of processing the Raft log, such as writing entries to disk or applying
+ * them, has kept an entry waiting for too long. Not thread-safe. The caller supplies the time, as
+ * nanoseconds of a monotonic clock.
  */
 public final class LogLagDetector {
 

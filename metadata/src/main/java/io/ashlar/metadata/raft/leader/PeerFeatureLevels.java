@@ -12,10 +12,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Tracks the feature level ({@link Event#level()}) that each peer reports. A peer halts at an event
- * above its level, so the leader must not write such an event. A report stays valid until the next
+ * Tracks which log events each metadata peer's software version can apply. Each peer reports this
+ * as a number, its feature level ({@link Event#level()}). A peer halts at an event that needs a
+ * higher level, so the leader must not write such an event. A report stays valid until the next
  * one, even while the peer is unreachable. A peer is queried every 10 s, or every second if it does
- * not answer or its level is below this version's. Thread-safe; queries run on the executor.
+ * not answer or reports a lower level than this process supports. Thread-safe; queries run on the
+ * executor.
  */
 public final class PeerFeatureLevels {
 

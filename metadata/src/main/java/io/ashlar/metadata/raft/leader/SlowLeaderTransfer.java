@@ -17,10 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers leadership away from a peer whose disk is slow. Such a leader slows every change,
- * because it commits an entry only once the entry is on its own disk, however many followers have
- * it, and replies only after applying it. Not thread-safe. The caller supplies the time, as
- * nanoseconds of a monotonic clock.
+ * Transfers leadership away from a peer whose disk is slow. Such a leader slows every change. It
+ * commits an entry only once the entry is on its own disk, however many followers already have it.
+ * It also replies to the client only after it has applied the entry. Not thread-safe. The caller
+ * supplies the time, as nanoseconds of a monotonic clock.
  */
 public final class SlowLeaderTransfer {
 

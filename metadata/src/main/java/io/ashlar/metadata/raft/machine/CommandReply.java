@@ -10,12 +10,12 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * A long reply to a command, which releases its content once it has been read so that it does not
- * fill Ratis' retry cache. Every peer caches replies for callers that repeat a call, and replaying
- * the log after a restart adds thousands of them within seconds. A reply with the rows of a large
- * volume is almost a megabyte.
+ * A large reply to a command. It frees its content after the first read, so that Ratis' retry cache
+ * does not use up the heap. In that cache, every peer keeps replies for callers that repeat a call.
+ * Replaying the log after a restart adds thousands of replies within seconds, and a reply with the
+ * metadata of a large volume is almost a megabyte.
  *
- * <p>A long reply is therefore kept only on the peer where the caller waits, and only until it is
+ * <p>A large reply is therefore kept only on the peer where the caller waits, and only until it is
  * first read. A caller that repeats the call is told to submit the command again, which is safe
  * because commands are idempotent.
  */

@@ -12,10 +12,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Answers the long polls with which the coordinators of a snapshot group wait for each other. A
- * poll completes as soon as all snapshots have reached the requested stage. Otherwise it returns
- * their current state after 250 ms, and the caller polls again. Coordinators hold back writes while
- * they wait, so periodic polling would stall clients for longer. Thread-safe.
+ * Answers the long polls with which coordinators wait for each other when they snapshot several
+ * volumes at the same instant. A poll completes as soon as all snapshots have reached the requested
+ * stage. Otherwise it returns their current state after 250 ms, and the caller polls again. Long
+ * polls are used because coordinators hold back writes while they wait, and periodic polling would
+ * stall those writes for longer. Thread-safe.
  */
 final class LongPollQueries {
 

@@ -15,15 +15,15 @@ import java.util.Optional;
 import java.util.function.IntPredicate;
 
 /**
- * The log entry that the leader has planned for the commands of one call. Each command is planned
- * as if it had arrived in a call of its own, against the applied tables and the proposals in
- * flight. If not all commands fit into the entry, only the first ones are planned, and the caller
- * sends the others again.
+ * The log entry that the leader has built for a batch of commands from one call. The leader
+ * validates each command separately, against the current tables and the events that it has proposed
+ * but not yet applied. If the entry has no room for all commands, the leader handles only the first
+ * ones, and the caller sends the rest again.
  *
  * @param asked the number of commands in the call
- * @param plans one element for each planned command, in order: its proposal, or empty if the
- *     command changes nothing
- * @param events the content of the log entry: one event for each proposal
+ * @param plans one element for each handled command, in order: the change proposed for it, or empty
+ *     if the command changes nothing
+ * @param events the content of the log entry: one event for each proposed change
  */
 record PlannedEntry(int asked, List<Optional<Proposals.Proposal>> plans, List<Stamped> events) {
 

@@ -14,7 +14,7 @@ import java.util.Set;
 
 /**
  * Tracks the events that this leader has proposed but not yet applied. These events are not in the
- * tables yet. Without this class, the planner would place all concurrently created volumes on the
+ * tables yet. Without this class, the leader would place all concurrently created volumes on the
  * same devices, those that the tables show as emptiest. Thread-safe.
  */
 final class Proposals {

@@ -3,10 +3,11 @@ package io.ashlar.metadata.raft.protocol;
 import java.time.Instant;
 
 /**
- * Encodes a generation number in the upper bits of a Raft term. Ordinary elections increment only
- * the lower 20 bits. The group starts a higher generation when an operator restarts it from one
- * surviving peer or from imported tables. Storage servers can therefore tell such a deliberate loss
- * of log entries from an accidental rollback.
+ * Encodes a generation number, which marks a forced restart of the metadata group, in the upper
+ * bits of a Raft term. Ordinary elections increment only the lower 20 bits. The group starts a
+ * higher generation when an operator restarts it from one surviving peer or from imported tables.
+ * Storage servers can therefore tell such a deliberate loss of log entries from an accidental
+ * rollback.
  */
 public final class Generation {
 

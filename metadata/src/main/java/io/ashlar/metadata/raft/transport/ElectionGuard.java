@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
  * Adds two election rules that Ratis lacks. Thread-safe.
  *
  * <ul>
- *   <li>This peer delays its vote until the old leader's {@link ReadLease} must have expired,
- *       counted from the last request that it received from that leader.
+ *   <li>This peer delays its vote until the old leader can no longer answer reads. After the last
+ *       request that it received from that leader, it waits slightly longer than a {@link
+ *       ReadLease} lasts.
  *   <li>Peers whose disks were rolled back ({@link RolledBackPeers}) are kept out of elections.
  * </ul>
  */

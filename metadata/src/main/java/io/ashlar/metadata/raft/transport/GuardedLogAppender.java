@@ -22,11 +22,12 @@ import org.slf4j.LoggerFactory;
  * Replicates the leader's log and snapshots to one peer, and reports that peer's replies to the
  * {@link ReadLease}.
  *
- * <p>It also keeps a joining peer from getting a vote before it has the log. To decide whether
- * joining peers have caught up, Ratis asks only the appenders that are still running. If the
- * appender of an empty peer had failed, Ratis would skip it and give that peer a vote. This
- * appender therefore catches such a failure, and still counts as running. Ratis then sees no
- * progress, the membership change fails, and the new peer requests it again.
+ * <p>It also keeps a joining peer from getting a vote before it has the log. Ratis runs one
+ * appender for each peer, and checks only the running appenders to decide whether joining peers
+ * have caught up. If the appender for a peer with an empty log had failed, Ratis would skip the
+ * check and give that peer a vote. This appender therefore catches its own failure, and keeps
+ * reporting that it is running. Ratis then sees no progress, the membership change fails, and the
+ * new peer requests it again.
  */
 public class GuardedLogAppender extends GrpcLogAppender implements ReadLease.Follower {
 

@@ -7,7 +7,10 @@ import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 
-/** Serves {@link ByteStreams} on Ratis' port, with the same TLS settings. */
+/**
+ * Serves the gRPC streams that carry the storage servers' heartbeats ({@link ByteStreams}). It uses
+ * Ratis' port and TLS settings.
+ */
 public final class HeartbeatService {
     private final ServerStreams streams;
     private volatile Optional<RaftServer> server = Optional.empty();

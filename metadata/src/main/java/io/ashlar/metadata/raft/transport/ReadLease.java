@@ -15,10 +15,10 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer.Division;
 
 /**
- * Confirms for each read that this peer is still the leader. That is the case if a majority has
- * accepted a request that this leader sent, in its current term, at most {@link #LENGTH} before the
- * read. {@link ElectionGuard} keeps that majority from electing another leader within this time.
- * Thread-safe.
+ * Confirms for each read that this peer is still the leader. It is the leader if a majority has
+ * recently accepted one of its requests. That request must belong to the current term, and must
+ * have been sent at most {@link #LENGTH} before the read. {@link ElectionGuard} keeps that majority
+ * from electing another leader within this time. Thread-safe.
  *
  * <p>Ratis' own leadership check is not enough, for three reasons. It is skipped if the current
  * commit index was confirmed once before. It lets a read rely on heartbeats that were sent before

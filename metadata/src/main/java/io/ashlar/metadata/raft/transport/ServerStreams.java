@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tracks the storage servers that have an open heartbeat stream to this peer. The leader need not
- * probe whether such a server has exited, because the kernel would have closed the stream.
- * Thread-safe.
+ * Tracks the storage servers that have an open heartbeat stream to this peer. An open stream shows
+ * that the server's process has not exited, because its kernel would otherwise have closed the
+ * connection. The leader therefore need not probe such a server. Thread-safe.
  */
 public final class ServerStreams {
 
