@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 /**
  * Locks block ranges for read-modify-write operations. A lock is held from the operation's read
  * until its write has been submitted to the extent. Meanwhile no other change of those blocks is
- * submitted, and no later read of them starts (protocol.md, H21). Waiting requests resume in
+ * submitted, and no later read of them starts (protocol.md, hazard H21). Waiting requests resume in
  * arrival order.
  */
 final class BlockLocks {

@@ -11,10 +11,10 @@ import java.util.List;
 
 /**
  * Answers a block status request with a series of queries to the mirrors. The first query is small,
- * and each further one covers a larger range, until enough runs of blocks with the same status are
- * found. A large, mostly empty volume thus needs few queries, and a fragmented one needs no large
- * queries. The result begins at the start of the requested range, but may not reach its end. Runs
- * on the volume's loop.
+ * and each further one covers a larger range, until the result has enough entries. An entry is a
+ * run of consecutive blocks with the same status. A large, mostly empty volume thus needs few
+ * queries, and a fragmented one needs no large queries. The result begins at the start of the
+ * requested range, but may not reach its end. Runs on the volume's loop.
  */
 final class BlockStatusScan implements Reply<byte[]> {
 

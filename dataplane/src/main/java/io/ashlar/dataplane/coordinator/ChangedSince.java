@@ -14,9 +14,9 @@ import java.util.OptionalLong;
 /**
  * Determines which blocks of a snapshot have changed since an earlier snapshot, which is given as a
  * {@code SnapshotMark}. For each extent it finds the sequence number (seq) of the earlier snapshot;
- * blocks with a higher seq have changed. If the extent may have lost writes that the earlier
- * snapshot contained, the affected blocks are unknown, so all blocks of the extent count as
- * changed.
+ * blocks with a higher seq have changed. An extent may have lost some of the writes that the
+ * earlier snapshot contained. There is no record of which blocks that affects, so all blocks of
+ * such an extent count as changed.
  */
 final class ChangedSince {
 

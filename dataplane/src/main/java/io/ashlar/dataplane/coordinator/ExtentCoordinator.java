@@ -29,9 +29,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Coordinates one extent during one epoch. It first runs the takeover (protocol.md, "Takeover"),
- * and then serves requests until it steps down. It runs on the volume's thread and is
- * deterministic.
+ * Coordinates one extent during one epoch. It first takes the extent over from the previous
+ * coordinator (protocol.md, "Takeover"), and then serves requests until it steps down. It runs on
+ * the volume's thread and is deterministic.
  *
  * <p>Its replies satisfy the replication, single-coordinator, linearizability and flush guarantees
  * (P1 to P4 in protocol.md). After stepping down it sends no replies.

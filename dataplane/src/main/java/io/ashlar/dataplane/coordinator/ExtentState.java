@@ -21,9 +21,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that the components of one {@link ExtentCoordinator} share: the extent's last known
- * metadata row, the sessions with its mirrors, and the required mirrors, which must acknowledge
- * every write.
+ * The state that the components of one {@link ExtentCoordinator} share. It consists of the latest
+ * known copy of the extent's metadata, the sessions with the extent's mirrors, and the set of
+ * required mirrors. A required mirror is one that must acknowledge every write.
  */
 final class ExtentState {
 

@@ -17,9 +17,10 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * Tracks an extent's flushes (protocol.md, P4). A flush covers every change that already had a
- * sequence number (seq) when the flush arrived. It completes when those changes are committed and
- * durable on every required mirror, including any mirror that becomes required meanwhile.
+ * Tracks an extent's flushes (protocol.md, guarantee P4). A flush covers every change that already
+ * had a sequence number (seq) when the flush arrived. It completes when those changes are
+ * committed, and are durable on every mirror that must acknowledge writes. That includes a mirror
+ * that begins to join the in-sync set while the flush is in progress.
  *
  * <p>Flushes that cover the same changes share one round trip. If {@code FlushPredictor} expects a
  * flush after a change, that flush is sent right after the change, before the client asks for it.

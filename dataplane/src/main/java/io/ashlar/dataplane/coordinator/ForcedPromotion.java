@@ -10,22 +10,27 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Turns an out-of-date mirror into the extent's authoritative copy, after an operator has chosen it
- * with an override (protocol.md, P6). The mirror's stale blocks become the extent's content.
+ * Turns an out-of-date mirror into the extent's authoritative copy, after an operator has chosen
+ * that mirror and accepted the loss of newer data (protocol.md, guarantee P6). The mirror may have
+ * stale blocks, which an unfinished resync had yet to copy to it. Their old data becomes the
+ * extent's content in two steps:
  *
  * <ol>
- *   <li>Each stale block is rewritten with its own data under the next sequence number (seq). This
- *       clears its stale mark. It also makes other mirrors resync the block, although they may hold
- *       newer data under a lower seq.
- *   <li>The mirror is flushed. Only then may the extent's activation be proposed.
+ *   <li>Each stale block is rewritten with the data that it already has, under the extent's next
+ *       sequence number (seq). The block is then no longer stale. Its seq is now also higher than
+ *       on any other mirror, so a resync overwrites the block there, even if that mirror has newer
+ *       data.
+ *   <li>The mirror is flushed. Only then may the coordinator ask the metadata group to put the
+ *       extent back into service.
  * </ol>
  *
- * <p>After a crash, the next takeover finds the remaining blocks still stale, and gives them the
- * same seq.
+ * <p>If a crash interrupts step 1, the next coordinator rewrites the remaining stale blocks under
+ * the same seq.
  *
- * <p>Two kinds of blocks keep their old seq: unreadable blocks, and blocks that a clone inherits,
- * because a new seq would end their inheritance. After a crash the inherited blocks cannot be
- * identified, so the promotion of a clone never counts as {@link #complete}.
+ * <p>Two kinds of blocks keep their old seq. Unreadable blocks cannot be rewritten. Blocks that a
+ * clone still reads from its parent snapshot must not get a new seq, because they would then count
+ * as written by the clone. After a crash, it is not known which stale blocks were skipped for the
+ * second reason, so {@link #complete} is always false for a clone.
  */
 final class ForcedPromotion {
 

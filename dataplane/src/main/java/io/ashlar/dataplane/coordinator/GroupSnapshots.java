@@ -22,13 +22,13 @@ import java.util.function.Predicate;
  * <ol>
  *   <li>The volume reports to the metadata group that it is ready.
  *   <li>When all volumes are ready, it holds back new changes, and reports that it does so.
- *   <li>When all volumes are holding back changes, it sets its snapshot point and releases its
- *       changes.
+ *   <li>When all volumes are holding back changes, it marks the current point in its write history
+ *       as the snapshot, and lets the held changes proceed.
  * </ol>
  *
- * <p>If it has held changes back for {@link #MAX_HOLD}, it releases them without setting a snapshot
- * point, and aborts the group snapshot. It then never sets that snapshot point, even if it later
- * learns that all volumes were holding back changes.
+ * <p>A volume holds changes back for at most {@link #MAX_HOLD}. After that time it lets them
+ * proceed and aborts the group snapshot. It then never performs step 3, even if it later learns
+ * that all volumes were holding back changes.
  */
 final class GroupSnapshots {
 

@@ -15,13 +15,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks which blocks of one extent a clone still inherits from its origin snapshot. These are the
- * blocks that the clone has never changed. After a takeover, the members of the in-sync set list
- * their changed blocks. From then on, each committed change adds its blocks to the result.
+ * blocks that the clone has never changed. When a new coordinator starts, it asks each in-sync
+ * mirror for a list of the blocks that the clone has changed. From then on, it adds the blocks of
+ * each committed change itself.
  *
- * <p>A member also lists blocks that it has lost, even unchanged ones, so a block counts as changed
- * only if all members list it. A list may also include an uncommitted change. The result is
- * therefore used only after all changes that were in flight when the last list arrived have
- * committed.
+ * <p>A mirror's list can contain too many blocks, for two reasons:
+ *
+ * <ul>
+ *   <li>A mirror also lists blocks that it has lost, even if they were never changed. A block
+ *       therefore counts as changed only if all the mirrors list it.
+ *   <li>A mirror also lists changes that have not committed yet. The lists are therefore used only
+ *       after all changes that were in flight when the last list arrived have committed.
+ * </ul>
  */
 final class Inheritance {
 

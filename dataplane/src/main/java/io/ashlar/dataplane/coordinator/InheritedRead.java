@@ -7,9 +7,10 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of one read or block status query that a clone serves from its origin snapshot. The set
- * of inherited blocks is fixed when the read is sent. The read may return later writes to the
- * clone's own blocks, but for the inherited blocks it always returns the origin's data.
+ * The part of one read or block status query that a clone serves from its origin snapshot. Which
+ * blocks come from the origin is decided once, when the read is sent. For those blocks the read
+ * returns the origin's data, even if the clone writes them while the read is in flight. For the
+ * remaining blocks it may return such concurrent writes.
  */
 final class InheritedRead {
 

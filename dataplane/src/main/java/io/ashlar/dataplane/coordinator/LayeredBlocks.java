@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * The content of a clone's snapshot: the blocks that the clone has changed, layered over the blocks
  * of its origin snapshot.
  *
- * @param own the clone's own blocks; this source reports blocks that were never changed as {@link
- *     PageImage#ABSENT}
+ * @param own the source of the blocks that the clone has changed; it reports blocks that were never
+ *     changed as {@link PageImage#ABSENT}
  */
 public record LayeredBlocks(BlockSource own, BlockSource origin) implements BlockSource {
 

@@ -8,14 +8,14 @@ import java.util.Collection;
 import java.util.function.Supplier;
 
 /**
- * Decides when all clients count as having been told that unflushed writes were lost (protocol.md,
- * P5).
+ * Decides when the servers may stop telling a volume's clients that unflushed writes were lost, for
+ * example in a power failure (protocol.md, guarantee P5).
  *
- * <p>A client that reconnects after a power failure, perhaps to another server, cannot be
- * distinguished from a new client. So while the extents' metadata rows mark a loss as unreported,
- * {@code forward.FailoverVolume} fails the first flush of every client. The loss counts as reported
- * once a client has flushed and the volume has been served for {@link Timing#LOSS_GRACE}. A client
- * may therefore see the error twice, or see it although it lost nothing.
+ * <p>A client that reconnects after the loss, perhaps to another server, cannot be distinguished
+ * from a new client. So {@code forward.FailoverVolume} fails the first flush of every client, for
+ * as long as the metadata marks the loss as unreported. This class has that mark cleared once a
+ * client has flushed and the volume has been served for {@link Timing#LOSS_GRACE}. A client may
+ * therefore see the error twice, or see it although it lost nothing.
  */
 final class LossReport {
 

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Changes an extent's in-sync set by sending proposals to the metadata group, one at a time. It
- * removes members that have failed or are unreachable, slow or retiring, and adds mirrors that have
- * caught up (protocol.md, "The in-sync set", H1, H20).
+ * removes mirrors that have failed, are unreachable or slow, or are being retired from the extent.
+ * It adds mirrors that have caught up. See protocol.md, "The in-sync set", and hazards H1 and H20.
  */
 final class Membership {
 

@@ -5,7 +5,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Exponential backoff for each mirror. The delay doubles if the mirror fails again soon. */
+/**
+ * Tracks, for each mirror, how long to wait after a failure before trying that mirror again. The
+ * delay doubles if the mirror fails again soon.
+ */
 final class MirrorBackoff {
 
     /**

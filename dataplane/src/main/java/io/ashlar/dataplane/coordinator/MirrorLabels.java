@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Keeps the clone lineage up to date in the labels of a volume's mirrors. A label is the metadata
- * that a device stores with a mirror, and the lineage names the snapshot from which the volume
- * inherits blocks. A mirror receives its label with each {@code Fence} request. If the lineage
- * changes during an epoch, this class repeats the fence of each open session with the new label,
- * because there may never be another epoch.
+ * Keeps a clone's mirrors informed of which parent snapshot the clone reads from. That information,
+ * the lineage, is part of the metadata that a device stores with each mirror, the label.
+ *
+ * <p>A mirror receives its label in the {@code Fence} request with which a coordinator opens a
+ * session. If the lineage changes later, this class sends {@code Fence} again in each open session,
+ * with the new label. It does not leave the update to the next coordinator, because there may never
+ * be one.
  */
 final class MirrorLabels {
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A read or block status query in progress. It records the mirror to which the request was sent,
- * the result so far, and the change that must commit before the read can proceed.
+ * the result so far, and the sequence number of the write that the read is waiting for.
  */
 final class PendingRead {
 

@@ -17,15 +17,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves each linearizable read from a single in-sync mirror (P3; protocol.md, "Writes, reads and
- * flushes"). A read is sent to the mirror once all earlier overlapping writes have committed. The
- * data is returned to the client only if three conditions hold:
+ * Serves each linearizable read from a single in-sync mirror (protocol.md, guarantee P3 and
+ * "Writes, reads and flushes"). A read is sent to the mirror once all earlier overlapping writes
+ * have committed. The data is returned to the client only if three conditions hold:
  *
  * <ol>
- *   <li>The data came from a member of the in-sync set, in the same session in which it was
- *       requested (H9).
- *   <li>Every overlapping write that was issued while the read was in flight has committed (H8).
- *   <li>Every required mirror's read lease is valid after the data was read (P2).
+ *   <li>The mirror that sent the data is in the in-sync set, and its session with the coordinator
+ *       has not been replaced since the request was sent (hazard H9).
+ *   <li>Every overlapping write that was issued while the read was in flight has committed (hazard
+ *       H8).
+ *   <li>After the data was read, the coordinator still holds a valid read lease from every mirror
+ *       that must acknowledge writes. So no other coordinator can have written meanwhile (guarantee
+ *       P2).
  * </ol>
  */
 final class Reads {

@@ -10,8 +10,8 @@ import java.util.Map;
  * @param inSync the size of the smallest in-sync set of any extent
  * @param missing the number of missing mirrors, summed over all extents
  * @param blocksToCopy the number of blocks that resyncs have yet to copy
- * @param lags for each server with a required mirror, the age in nanoseconds of the oldest change
- *     that the server has not acknowledged
+ * @param lags for each server with a mirror that must acknowledge writes, the age in nanoseconds of
+ *     the oldest change that the server has not acknowledged
  */
 public record Redundancy(
         int wanted, int inSync, int missing, long blocksToCopy, Map<ServerId, Long> lags) {

@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
  * Brings one mirror, the target, up to date and back into the in-sync set (protocol.md, "Resync").
  *
  * <ol>
- *   <li>The target and an in-sync mirror each list the blocks that changed after the last sequence
- *       number (seq) that their histories share.
+ *   <li>The coordinator finds the last change that the target has in common with the in-sync
+ *       mirrors. The target and one in-sync mirror each list the blocks that they have changed
+ *       since then.
  *   <li>The target records these blocks as stale, and from then on receives all new changes.
  *   <li>The stale blocks are copied one page (256 blocks) at a time. Each page is locked against
  *       writes while an in-sync mirror reads it.

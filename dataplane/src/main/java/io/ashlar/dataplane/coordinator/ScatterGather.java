@@ -7,7 +7,10 @@ import io.ashlar.dataplane.volume.Together;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** Issues a request piece by piece and assembles the replies into one result. */
+/**
+ * Issues a read or block status query that was split into pieces, and assembles the replies to the
+ * pieces into one result.
+ */
 final class ScatterGather {
 
     /** Issues the request for one piece. */

@@ -4,7 +4,10 @@ import io.ashlar.dataplane.journal.Position;
 import io.ashlar.metadata.model.EpochStart;
 import java.util.List;
 
-/** Finds the point at which a mirror's history diverges from its extent's history. */
+/**
+ * Finds the last change that a mirror has in common with the extent's current write history. A
+ * resync must copy the blocks that changed after that point.
+ */
 public final class SharedHistory {
 
     private SharedHistory() {}

@@ -11,8 +11,8 @@ import java.util.Map;
 
 /**
  * Asks an extent's mirrors how much space a new snapshot may take on their devices. The check must
- * come before the snapshot is taken, because a mirror cannot reject a snapshot point that already
- * has a sequence number (protocol.md, "Full devices").
+ * come before the snapshot is taken, because a mirror cannot reject a snapshot once the coordinator
+ * has given it a sequence number (protocol.md, "Full devices").
  */
 final class SnapshotCosts {
 

@@ -37,9 +37,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one snapshot from any mirror that has it, without a lease or a coordinator. Snapshot data
- * never changes. So any mirror that holds the exact snapshot point recorded in the metadata returns
- * the correct data, even if that mirror is out of sync now. Runs on one thread and is
- * deterministic.
+ * never changes. The metadata records the point in the write history at which the snapshot was
+ * taken. Any mirror that holds the snapshot at exactly that point returns the correct data, even if
+ * that mirror is out of sync now. Runs on one thread and is deterministic.
  */
 public final class SnapshotReader implements BlockSource {
 

@@ -19,20 +19,21 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Takes the snapshots that the metadata group has planned for a volume. Client I/O does not pause
+ * Takes the snapshots of a volume that the metadata group has requested. Client I/O does not pause
  * for a snapshot of a single volume.
  *
  * <ol>
- *   <li>All extents get their snapshot point in one step of the volume's thread. The snapshot thus
- *       contains every write that was acknowledged before that step, and none that was submitted
- *       afterwards.
- *   <li>A flush makes the snapshot points durable on every required mirror.
- *   <li>Only then are the snapshot points reported to the metadata group.
+ *   <li>A marker for the snapshot, called a snapshot point, is added to each extent's sequence of
+ *       writes. The volume's thread adds all these markers in one uninterrupted step. The snapshot
+ *       thus contains every write that was acknowledged before that step, and none that was
+ *       submitted afterwards.
+ *   <li>A flush makes the markers durable on every mirror that must acknowledge writes.
+ *   <li>Only then are the markers reported to the metadata group.
  * </ol>
  *
- * <p>A snapshot that an earlier coordinator left unfinished is taken again. Mirrors may then hold
- * snapshot points from both attempts, and the snapshot's metadata row says which are valid. {@link
- * GroupSnapshots} handles snapshots of several volumes.
+ * <p>If an earlier coordinator left a snapshot unfinished, the snapshot is taken again. Mirrors may
+ * then hold markers from both attempts, and the snapshot's metadata says which markers are valid.
+ * {@link GroupSnapshots} handles snapshots of several volumes.
  */
 final class SnapshotTaker {
 

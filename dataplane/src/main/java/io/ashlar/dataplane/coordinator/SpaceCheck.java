@@ -6,12 +6,13 @@ import java.util.Collection;
 /**
  * Checks that the mirrors have free space for a change before it gets its sequence number. Once a
  * change has that number, a mirror can reject it only by leaving the in-sync set (protocol.md,
- * H15).
+ * hazard H15).
  *
  * <p>Mirrors report their device's free space in their replies, and this check subtracts the
- * changes in flight. Other coordinators write to the same device and see the same free space, so
- * each may have only a fraction of it in flight. Their writes together then fit into the reported
- * space, or at worst into a reserve that the device does not report.
+ * changes in flight. The coordinators of other volumes write to the same device, and count on the
+ * same free space. Each coordinator therefore limits its changes in flight to a fraction of that
+ * space. Together, their writes then fit into the reported space, or at worst into an extra reserve
+ * that the device does not report.
  */
 final class SpaceCheck {
 

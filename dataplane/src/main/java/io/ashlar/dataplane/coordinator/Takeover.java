@@ -24,20 +24,22 @@ import java.util.Set;
  * <ol>
  *   <li>Fence the in-sync mirrors, so that they reject earlier coordinators.
  *   <li>Choose the mirrors to keep: those that have replied and have not lost data.
- *   <li>Roll the kept mirrors forward to the highest position (epoch and sequence number) among
- *       them, by replaying the missing changes under their original positions (H12).
- *   <li>Propose {@code Activate} to the metadata group.
+ *   <li>Bring all kept mirrors up to date with the most advanced one, by replaying the changes that
+ *       they lack. Each change keeps its original epoch and sequence number (hazard H12).
+ *   <li>Ask the metadata group to put the extent into service with the kept mirrors, by proposing
+ *       {@code Activate}.
  * </ol>
  *
  * <p>A crash before the proposal commits is harmless. If the session with a kept mirror breaks, the
- * takeover restarts at step 1 in the same epoch. A mirror is dropped from the in-sync set only
- * after the kept mirrors have replied once more, because they may have died while the takeover was
- * waiting for that mirror (H22).
+ * takeover restarts at step 1 in the same epoch. Before an unresponsive mirror is dropped from the
+ * in-sync set, the kept mirrors must reply once more. They may have died while the takeover was
+ * waiting, and the unresponsive mirror would then be the only good copy (hazard H22).
  *
- * <p>After an operator's override (P6), the in-sync set names the mirror that the operator chose,
- * even if other mirrors hold newer data. Before step 4, {@link ForcedPromotion} makes that mirror's
- * data the extent's content. The takeover also waits until any read leases that the abandoned
- * mirrors may have granted have expired.
+ * <p>An operator can force the extent to continue from a chosen mirror, even if other mirrors hold
+ * newer data (guarantee P6). The in-sync set then names the chosen mirror. Before step 4, {@link
+ * ForcedPromotion} makes that mirror's data the extent's content. The mirrors that were not chosen
+ * may have granted read leases to the previous coordinator, so the takeover also waits until those
+ * leases have expired.
  */
 final class Takeover {
 

@@ -5,7 +5,10 @@ import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.Reply;
 
-/** A write that has a sequence number, but that not every required mirror has acknowledged yet. */
+/**
+ * A write that has a sequence number, but still waits for the acknowledgement of at least one
+ * mirror.
+ */
 record UncommittedWrite(JournalRecord.Write record, long sequencedAt, Reply<Done> reply) {
 
     long seq() {

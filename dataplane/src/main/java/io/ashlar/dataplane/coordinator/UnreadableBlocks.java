@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The blocks that in-sync mirrors failed to read for a resync. The resync skips them for 2 s, so
- * that it can copy the other blocks. It then retries them, because they may have been repaired or
- * overwritten.
+ * Tracks the blocks that a resync could not copy, because the in-sync mirrors failed to read them.
+ * The resync skips them for 2 s, so that it can copy the other blocks. It then retries them,
+ * because they may have been repaired or overwritten.
  */
 final class UnreadableBlocks {
 

@@ -42,7 +42,7 @@ import java.util.Set;
  * pieces to one {@link ExtentCoordinator} per extent. {@link ByteAccess} adds byte granularity.
  *
  * <p>All calls run on the volume's thread. An instance serves exactly one epoch. After it has
- * stepped down it does nothing, and its epoch is never used again (protocol.md, H13).
+ * stepped down it does nothing, and its epoch is never used again (protocol.md, hazard H13).
  */
 public final class VolumeCoordinator {
 

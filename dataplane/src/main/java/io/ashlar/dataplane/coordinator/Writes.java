@@ -22,11 +22,16 @@ import java.util.Set;
 
 /**
  * Orders an extent's changes. It gives each change a sequence number (seq), and sends it to every
- * required mirror and every resync target. Changes commit in seq order, once every required mirror
- * has them (protocol.md, P1).
+ * mirror that is in the in-sync set, is joining that set, or is being resynced. Changes commit in
+ * seq order, once the in-sync and joining mirrors all have them (protocol.md, guarantee P1).
  *
- * <p>A change waits in a queue, without a seq, in three cases: a resync is copying its page, it is
- * not known whether the mirrors have space for it, or a group snapshot is holding back changes.
+ * <p>A change waits in a queue, without a seq, in three cases:
+ *
+ * <ul>
+ *   <li>A resync is copying the page (256 blocks) that the change affects.
+ *   <li>It is not yet known whether the mirrors have space for the change.
+ *   <li>A snapshot of several volumes is holding back all changes.
+ * </ul>
  */
 final class Writes {
 

@@ -8,10 +8,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delays newly attached clients of one volume until the requests that they sent earlier, through
- * other servers, can no longer overwrite their new writes. To ensure that, it runs a roll call: it
- * asks every server that has clients of the volume to drop those that have disconnected, and waits
- * for the replies. One roll call serves all clients that were waiting when it began; a client that
+ * Keeps the old requests of a reconnected client from overwriting its new writes. Those requests
+ * may still be queued on the server that the client used before.
+ *
+ * <p>A newly attached client must therefore wait for a roll call. In a roll call, this class asks
+ * every server that has clients of the volume to drop the clients that have disconnected, and waits
+ * for all replies. One roll call serves all clients that were waiting when it began; a client that
  * attaches during a roll call waits for the next one. Runs on the volume's loop.
  */
 final class AttachBarrier {

@@ -18,15 +18,15 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * A client's attachment to a volume that survives a change of coordinator or a broken link. When
- * its route to the coordinator is lost, it finds another route and resends all unanswered requests
- * in order. If no reply arrives within 20 s, the attachment ends. Runs on the volume's loop.
+ * Keeps a client attached to a volume when the coordinator changes or a link breaks. When the route
+ * to the coordinator is lost, this class finds another route and resends all unanswered requests in
+ * order. If no reply arrives within 20 s, the attachment ends. Runs on the volume's loop.
  *
  * <p>A request is resent only when its first copy can no longer take effect (protocol.md,
- * "Forwarding"; H17). That holds for both kinds of new route. A route with a later epoch has fenced
- * the old coordinator. A later session of the same epoch opens only after all requests of the old
- * session have finished. Late replies from a lost route are discarded, because the request is in
- * flight on the new one.
+ * "Forwarding" and hazard H17). If the new route leads to a coordinator with a later epoch, that
+ * coordinator has already fenced the old one. If it leads to the same coordinator, the new session
+ * opens only after all requests of the old session have finished. Late replies from a lost route
+ * are discarded, because the request is in flight on the new one.
  */
 public final class FailoverVolume implements AttachedVolume {
 

@@ -24,9 +24,10 @@ import java.util.function.Function;
  * The lease holder's side of a forwarding session with one remote process. Runs on the volume's
  * loop.
  *
- * <p>The remote process's next session for the volume opens only when every request of this session
- * has been answered or can no longer take effect. From then on, this session executes no request
- * (protocol.md, H17).
+ * <p>A remote process that loses this session opens a new one, and resends its requests there. The
+ * new session opens only when every request of this session has been answered or can no longer take
+ * effect, and this session executes nothing afterwards. So the first copy of a request never takes
+ * effect after the resent copy (protocol.md, hazard H17).
  */
 final class HostedSession implements AttachBarrier.Participant {
 

@@ -7,8 +7,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tracks a forwarding session's outstanding roll call, which is a request to the forwarding server
- * to drop its disconnected clients. Runs on the volume's loop.
+ * Tracks an unanswered roll call in one forwarding session. In a roll call, the lease holder asks
+ * the forwarding server to drop its disconnected clients, so that their old requests cannot
+ * overwrite newer writes. Runs on the volume's loop.
  */
 final class RollCall {
 

@@ -5,15 +5,15 @@ import io.ashlar.dataplane.volume.Admission;
 import io.ashlar.dataplane.volume.AttachedVolume;
 
 /**
- * A route to a volume's coordinator, valid for at most one epoch. It is either local or goes
- * through one forwarding session with the lease holder.
+ * A route to a volume's coordinator, valid for at most one epoch. The coordinator either runs on
+ * this server, or is reached through one forwarding session with the lease holder.
  *
  * @param volume the attachment that serves requests until the route is lost; requests that are
  *     unanswered at that time get no reply
  * @param server the server that runs the coordinator
  * @param epoch the coordinator's epoch
- * @param losses the number of takeovers of the volume's extents that may have lost unflushed
- *     writes; see {@code ForwardReply.Opened}
+ * @param losses how many times an extent of the volume may have lost unflushed writes when a new
+ *     coordinator took it over; see {@code ForwardReply.Opened}
  * @param untold whether a new client must be told that unflushed writes were lost
  * @param admission the clients that may use the volume in this epoch
  */

@@ -2,8 +2,8 @@ package io.ashlar.dataplane.forward;
 
 /**
  * Counts the writes that this server has acknowledged to a volume's clients and that are not
- * flushed yet. A power failure of all mirrors can lose them (protocol.md, P5). A flush on any
- * connection covers the earlier writes of all connections. Runs on the volume's loop.
+ * flushed yet. A power failure of all mirrors can lose them (protocol.md, guarantee P5). A flush on
+ * any connection covers the earlier writes of all connections. Runs on the volume's loop.
  */
 public final class UnflushedWrites {
 

@@ -5,7 +5,8 @@
  * <p>A session connects one forwarding process to the lease holder of one volume. It uses one link
  * during one epoch, and ends when the link breaks or the epoch ends. A process numbers its
  * sessions, and a new session opens only when no request of the earlier ones can take effect any
- * more. So if a request is resent, its first copy never takes effect after the second (H17).
+ * more. So if a request is resent, the original never takes effect after the resent copy (hazard
+ * H17).
  *
  * <p>{@link io.ashlar.dataplane.forward.Forwarder} implements the forwarding server's side, and
  * {@link io.ashlar.dataplane.forward.HostedSessions} the lease holder's side. Both run on the

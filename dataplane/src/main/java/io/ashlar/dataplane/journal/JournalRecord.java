@@ -6,9 +6,9 @@ import java.util.List;
 
 /**
  * An entry in a mirror's journal. After a crash, the journal holds a prefix of what was appended.
- * Replaying the journal yields the mirror's content, the position of its newest change ({@code
- * last}), and the set of blocks that a resync has yet to copy ({@code stale}). See protocol.md,
- * "Durability".
+ * Replaying the journal yields the mirror's content, the epoch and sequence number of its newest
+ * change ({@code last}), and the set of blocks that a resync has yet to copy ({@code stale}). See
+ * protocol.md, "Durability".
  */
 public sealed interface JournalRecord {
 

@@ -1,7 +1,8 @@
 package io.ashlar.dataplane.journal;
 
 /**
- * The position of a change in an extent's history, ordered by epoch and then by seq.
+ * Identifies a change by its place in an extent's write history. Positions are ordered by epoch,
+ * and then by sequence number.
  *
  * @param epoch the epoch in which the change was first written, or 0 before the first change
  * @param seq the sequence number assigned by the coordinator, or 0 before the first change

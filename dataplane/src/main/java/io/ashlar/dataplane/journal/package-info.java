@@ -1,6 +1,7 @@
 /**
- * The value types that make up a mirror's history: changes, ordered by epoch and sequence number
- * (seq), snapshot points, resync starts, page copies and repairs.
+ * The value types that make up a mirror's history. The history consists of changes, which are
+ * ordered by epoch and sequence number (seq), and of records for snapshots, for the start of a
+ * resync, for the blocks that a resync copied, and for repaired blocks.
  *
  * <p>These types perform no I/O. The wire format, the device store and the replication state
  * machines all use them.

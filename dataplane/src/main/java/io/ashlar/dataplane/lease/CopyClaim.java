@@ -3,8 +3,9 @@ package io.ashlar.dataplane.lease;
 import io.ashlar.dataplane.coordinator.CopyBudget;
 
 /**
- * Reserves part of the server's bandwidth for background copying ({@link CopyShare}) for one volume
- * during one epoch, and sets the volume's rate limit accordingly. Runs on the volume's loop.
+ * Sets one volume's rate limit for background copying during one epoch. While the volume has data
+ * to copy, this class claims a part of the server's copy bandwidth from {@link CopyShare}. Runs on
+ * the volume's loop.
  */
 final class CopyClaim {
 

@@ -12,7 +12,9 @@ import java.time.Duration;
  * <ol>
  *   <li>This server releases the lease.
  *   <li>The successor acquires the lease, connects to the mirrors and fences each of them.
- *   <li>The first fence ends the local epoch, and the local coordinator returns its read leases.
+ *   <li>As soon as one mirror is fenced, the local coordinator stops serving. It gives up the read
+ *       leases that the mirrors granted to it, so that the successor need not wait for them to
+ *       expire.
  *   <li>When the successor is serving, the local attachments are ended, and their clients fail over
  *       to the successor.
  * </ol>

@@ -3,9 +3,9 @@ package io.ashlar.dataplane.lease;
 import io.ashlar.dataplane.message.Timing;
 
 /**
- * Measures how long a coordinator has been unable to reach any of its mirrors while their servers
- * are alive. After a timeout, the coordinator should give up its lease, because another server may
- * be able to reach them.
+ * Measures how long a coordinator has been unable to reach any of its mirrors although the servers
+ * of those mirrors are alive. After a timeout, the coordinator should give up its lease, because
+ * another server may be able to reach them.
  */
 final class IsolationTimer {
 

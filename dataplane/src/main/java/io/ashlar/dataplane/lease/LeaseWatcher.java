@@ -5,8 +5,8 @@ import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.metadata.api.Command;
 
 /**
- * Observes the epochs in which this server coordinates volumes, in order to write the server's log
- * or to feed the simulator's checkers.
+ * A listener for the events of each epoch in which this server coordinates a volume. A real server
+ * logs the events, and the simulator checks them.
  */
 public interface LeaseWatcher {
 

@@ -3,10 +3,10 @@ package io.ashlar.dataplane.lease;
 import java.time.Duration;
 
 /**
- * The backoff between maintenance takeovers, in which this server takes over a volume without
- * clients only to resync or repair its mirrors. The delay doubles after each takeover that makes no
- * progress, for example because a mirror's server is alive but unreachable from this server. Times
- * are nanoseconds of a monotonic clock.
+ * Spaces out maintenance takeovers. In such a takeover, this server becomes the coordinator of a
+ * volume that has no clients, only to resync or repair the volume's mirrors. The delay doubles
+ * after each takeover that makes no progress, for example because a mirror's server is alive but
+ * unreachable from this server. Times are nanoseconds of a monotonic clock.
  */
 final class MaintenanceBackoff {
 

@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Builds the part of a client's error message that names the unavailable servers without which a
- * volume cannot be served.
+ * Explains to a client why a volume cannot be served. It builds the part of the error message that
+ * names the unavailable servers that the volume needs.
  */
 final class MissingMirrors {
 

@@ -3,8 +3,8 @@ package io.ashlar.dataplane.lease;
 import io.ashlar.dataplane.coordinator.BlockSource;
 
 /**
- * The origin snapshot from which a clone reads the blocks that it has never changed. It stays open
- * for one epoch of the clone, and runs on the clone's loop.
+ * The origin snapshot from which a clone reads the blocks that it has never changed. The snapshot
+ * stays open until the clone's current epoch ends. Runs on the clone's loop.
  */
 public interface OriginSource extends BlockSource, AutoCloseable {
 

@@ -18,7 +18,7 @@ import java.util.Optional;
  * Manages one volume's lease on this server. It acquires the lease when a client attaches or a
  * mirror needs a resync, and releases the lease when the epoch ends. Runs on the volume's loop.
  *
- * <p>It never creates two coordinators for the same epoch (protocol.md, H13).
+ * <p>It never creates two coordinators for the same epoch (protocol.md, hazard H13).
  */
 public final class VolumeHost {
 

@@ -16,13 +16,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * An event loop that can run a potentially blocking call, such as a small disk write, on its own
- * thread between two iterations. This is called lending the thread. It saves two thread handoffs,
- * which cost more than a small write itself. The call rarely blocks. If it does, a standby thread,
- * the guard, runs the event loop until the call returns (threads.md).
+ * thread between two iterations. The code calls this "lending" the thread. It saves handing the
+ * call to another thread and the result back, which costs more than a small write itself. The call
+ * rarely blocks. If it does, a standby thread, the guard, runs the event loop until the call
+ * returns (threads.md).
  *
- * <p>At most one thread is {@link #inEventLoop} at a time, and it sees all memory writes of the
- * thread that ran the loop before it. While a thread runs the call, it does not count as being in
- * the event loop, so the call must submit tasks to the loop like any other thread.
+ * <p>The two threads never run the loop at the same time: {@link #inEventLoop} is true for at most
+ * one of them, and that thread sees all memory writes of the thread that ran the loop before it.
+ * During the potentially blocking call, {@code inEventLoop} is false for the calling thread. Code
+ * in the call must therefore submit tasks to the loop, as if it ran on an unrelated thread.
  */
 public final class GuardedLoop extends SingleThreadIoEventLoop {
     private static final Logger LOG = LoggerFactory.getLogger(GuardedLoop.class);

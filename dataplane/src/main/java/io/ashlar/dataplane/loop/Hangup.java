@@ -15,8 +15,9 @@ import java.lang.invoke.MethodHandle;
 
 /**
  * Uses poll(2) to detect that the remote end has closed a socket, even if unread data precedes the
- * close. An event loop alone would notice too late: it sees the close only after it has read all
- * that data, and it sees a reset that follows the close only when it writes. Linux only.
+ * close. An event loop alone would notice too late, because it sees the close only after it has
+ * read all that data. If a TCP reset follows the close, the loop sees the reset only when it next
+ * writes to the socket. Linux only.
  */
 public final class Hangup {
 

@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
  * have given up. All methods must be called on the loop; the constructor may be called on any
  * thread.
  *
- * <p>After a stall, the loop may read its sockets before it runs the listeners of this class. Code
- * that runs in that interval still notices the stall, because {@link #slept} returns true until the
- * listeners run.
+ * <p>This class notifies listeners of a stall, but the loop may read its sockets before the
+ * listeners run. Code that handles such data can call {@link #slept}, which returns true from the
+ * stall until the listeners run.
  */
 public final class Wakefulness {
 

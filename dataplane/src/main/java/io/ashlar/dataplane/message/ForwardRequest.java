@@ -1,9 +1,9 @@
 package io.ashlar.dataplane.message;
 
 /**
- * A request that a server sends to a volume's lease holder on behalf of its own clients. Every
- * request except {@code Open} must belong to the session that the last {@code Open} began. Offsets
- * and lengths are in bytes.
+ * A request that a server sends to a volume's lease holder on behalf of its own clients. An {@code
+ * Open} request begins a session, and every other request must belong to the most recently opened
+ * session. Offsets and lengths are in bytes.
  */
 public sealed interface ForwardRequest {
 

@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A request to a mirror (protocol.md, "Mirror sessions"). Except for {@code Fence} and the snapshot
- * reads, each must belong to the session that the last {@code Fence} began.
+ * A request to a mirror (protocol.md, "Mirror sessions"). A {@code Fence} request begins a session.
+ * Every other request must belong to the most recently begun session, except for snapshot reads,
+ * which need no session.
  */
 public sealed interface MirrorRequest {
 

@@ -6,7 +6,7 @@ import java.util.Arrays;
 
 /**
  * A possibly unaligned byte range of a volume, split at block boundaries. The whole blocks carry
- * their checksums (protocol.md, P10); the partial blocks at both ends have none.
+ * their checksums (protocol.md, guarantee P10); the partial blocks at both ends have none.
  *
  * @param offset the byte offset in the volume
  * @param head the bytes before the first whole block, shorter than a block

@@ -7,10 +7,11 @@ import java.util.Optional;
  * Numbers a coordinator's sessions with a mirror. The lower 32 bits are a counter, and the upper
  * bits identify the lease holder.
  *
- * <p>Normally the epoch alone identifies the lease holder. But if an operator forces a surviving
- * metadata peer to continue alone, that peer may lack the latest lease grants, and may grant an
- * epoch again while its first holder still runs. The upper bits let a mirror tell the two holders
- * apart, until the mirror restarts.
+ * <p>Normally the epoch alone identifies the lease holder. The exception is disaster recovery, in
+ * which an operator forces one surviving member of the metadata group to continue alone. That
+ * member may not know of the latest leases, and may grant an epoch to a second server while the
+ * first is still using it. The upper bits let a mirror tell the two servers apart, until the mirror
+ * restarts.
  */
 public final class SessionNumber {
 

@@ -10,8 +10,8 @@ import java.time.Duration;
  * @param term the duration of a read lease, called T in formulas
  * @param stallLimit how long a heartbeat ({@code Ask}) may stay unanswered before reads avoid the
  *     mirror; less than T/2
- * @param linkGrace how long a link may be down before a server that refuses connections counts as
- *     dead
+ * @param linkGrace how long to wait, after the link to a server has broken, before the server
+ *     counts as dead if it refuses new connections
  * @param slowLimit how long a mirror that still answers heartbeats may leave a write or flush
  *     unanswered
  * @param idleAfter how long an extent keeps renewing its read leases after its last request

@@ -7,7 +7,8 @@
  *
  * <ul>
  *   <li>A "promise" is a read lease.
- *   <li>A "cut" is a snapshot point.
+ *   <li>A "cut" is a snapshot point, the place in an extent's write history at which a snapshot was
+ *       taken.
  *   <li>A "survey" is a block status query.
  *   <li>"Room" is free space.
  * </ul>

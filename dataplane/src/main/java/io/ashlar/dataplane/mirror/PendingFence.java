@@ -3,8 +3,8 @@ package io.ashlar.dataplane.mirror;
 import io.ashlar.dataplane.store.MirrorLabel;
 
 /**
- * A coordinator's request to open a session ({@code Fence}) that the mirror has not admitted yet. A
- * mirror keeps only the newest one.
+ * A coordinator's request to open a session ({@code Fence}) that the mirror has not admitted yet.
+ * If several such requests arrive, the mirror keeps only the newest.
  */
 record PendingFence(long epoch, long conn, long link, MirrorLabel label) {
 

@@ -4,8 +4,8 @@ import io.ashlar.dataplane.message.Timing;
 
 /**
  * Tracks the read lease that a mirror has granted to its coordinator. Until the lease expires, the
- * mirror must not accept a higher epoch. A restarted mirror assumes that it granted a read lease
- * just before its previous process ended (protocol.md, H4).
+ * mirror must not accept a higher epoch. A mirror forgets its read lease when it restarts. To be
+ * safe, it then assumes that it granted one just before the restart (protocol.md, hazard H4).
  */
 final class ReadLease {
 

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 
 /**
  * Serves a mirror's reads of snapshot data. These reads need no session with a coordinator. A
- * snapshot's data never changes, so any mirror that has the snapshot point and the requested blocks
+ * snapshot's data never changes, so any mirror that has the snapshot and the requested blocks
  * returns the correct data.
  */
 final class SnapshotReads {

@@ -16,9 +16,9 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <ul>
  *   <li>Each connection has a small private allowance, which is enough for short requests.
- *   <li>A common reserve, the spare share, serves one request at a time for each connection that
- *       holds nothing beyond its private allowance. A request gets at most half of what is left of
- *       the reserve, so the reserve never runs out completely.
+ *   <li>All connections share a reserve, called the spare share. A connection that holds no more
+ *       than its private allowance may use the reserve for one request at a time. A request gets at
+ *       most half of what is left of the reserve, so the reserve never runs out completely.
  * </ul>
  */
 final class ByteBudget {

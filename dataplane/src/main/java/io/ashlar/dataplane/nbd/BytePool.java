@@ -8,9 +8,10 @@ import java.util.concurrent.Executor;
 
 /**
  * Distributes the server's {@link ByteBudget} among the connections of one event loop in FIFO
- * order, so that no connection starves. If a connection holds bytes but its client neither finishes
- * sending a payload nor reads its replies, the connection is dropped when others need the bytes.
- * Confined to its loop, except for the methods whose names end in {@code Soon}.
+ * order, so that no connection starves. When connections are waiting for bytes, the pool drops any
+ * stalled connection that holds some. A connection is stalled if its client does not finish sending
+ * a payload, or does not read its replies. Confined to its loop, except for the methods whose names
+ * end in {@code Soon}.
  */
 final class BytePool {
 

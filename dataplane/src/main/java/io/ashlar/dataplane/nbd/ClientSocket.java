@@ -14,8 +14,8 @@ import java.time.Duration;
  * still there. Runs on the connection's loop.
  *
  * <p>A client that gets no replies eventually gives up this connection and resends its writes to
- * another server. This server must detect that, because the copies that it received must not be
- * executed afterwards (nbd.md, "Client failover").
+ * another server. This server must detect that, because it must not execute the original writes
+ * after the client has resent them (nbd.md, "Client failover").
  */
 final class ClientSocket {
 

@@ -4,8 +4,8 @@ import io.netty.channel.EventLoop;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Detects that a client has closed its socket even though the FIN has not arrived, because it is
- * queued in the client's kernel behind data that this server has not read. The probe sends one byte
+ * Detects that a client has closed its socket even though the FIN has not arrived. The FIN can be
+ * stuck in the client's kernel behind data that this server has not read. The probe sends one byte
  * to the client. The client's kernel answers with a reset if the socket is closed, and acknowledges
  * the byte otherwise. Runs on the connection's loop.
  */

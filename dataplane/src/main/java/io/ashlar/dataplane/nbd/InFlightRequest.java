@@ -10,7 +10,8 @@ import io.ashlar.dataplane.volume.Reply;
  *
  * @param transmission the connection on which the request arrived
  * @param request the request's header
- * @param cost the bytes that the request reserved in the connection's {@code Window}
+ * @param cost the bytes that the request counts towards the connection's limit on bytes in flight
+ *     ({@code Window})
  * @param startNanos the time at which the request was submitted
  * @param answer the function that turns the volume's result into the client's reply
  */

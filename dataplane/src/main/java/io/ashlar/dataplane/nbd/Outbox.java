@@ -12,8 +12,8 @@ import java.util.ArrayDeque;
  * call, and a client that reads slowly ties up no direct memory beyond the channel's high-water
  * mark.
  *
- * <p>The bytes that a request reserved in the connection's {@code Window} are released only when
- * the socket has accepted the reply, so memory use stays bounded however slowly the client reads.
+ * <p>A request counts towards the connection's limit on bytes in flight ({@code Window}) until the
+ * socket has accepted its reply, so memory use stays bounded however slowly the client reads.
  * Confined to the channel's loop.
  */
 final class Outbox {

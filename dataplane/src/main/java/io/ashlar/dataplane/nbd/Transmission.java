@@ -19,18 +19,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Runs the transmission phase of one NBD connection. It parses requests, reserves space for them in
- * the connection's {@code Window}, submits them to the volume, and queues the replies in the order
- * of completion. Runs on the volume's loop.
+ * Runs the transmission phase of one NBD connection. It parses requests, counts them towards the
+ * connection's limits on requests and bytes in flight ({@code Window}), submits them to the volume,
+ * and queues the replies in the order of completion. Runs on the volume's loop.
  *
  * <p>A request can wait in two ways:
  *
  * <ul>
- *   <li>It is "parked" if it does not fit into the window. Nothing after its header is read from
- *       the socket.
- *   <li>It is "deferred" if it exceeds the volume's {@link FairShare}, or waits for a {@link
- *       CloseProbe}. Reading continues, because the server sees that a client has closed the
- *       connection only after it has read all earlier data.
+ *   <li>It is "parked" if it would exceed those limits. Nothing after its header is read from the
+ *       socket.
+ *   <li>It is "deferred" if the volume already has its {@link FairShare} of requests in flight, or
+ *       while a {@link CloseProbe} checks that the client is still connected. The server keeps
+ *       reading from the socket meanwhile. Otherwise it would not notice if the client closed the
+ *       connection, because the close arrives after all earlier data.
  * </ul>
  */
 final class Transmission implements BytePool.Holder {

@@ -7,8 +7,10 @@ import io.ashlar.dataplane.nbd.protocol.RequestReader;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Scans the requests that are still unexecuted when a client closes its side of the connection. It
- * finds out whether they end with NBD_CMD_DISC, and whether any request lacks a reply.
+ * Scans the requests that are still unexecuted when a client closes its side of the connection. The
+ * scan determines how the server ends the connection. If the requests end with NBD_CMD_DISC, the
+ * client still expects their replies. Otherwise the client has left, and the connection is reset if
+ * any request lacks a reply.
  */
 final class UnprocessedRequests {
 

@@ -6,9 +6,10 @@ import java.time.Duration;
  * Decides a link's heartbeat interval, and whether the remote server has timed out. The caller
  * passes in the time, as nanoseconds of any monotonic clock.
  *
- * <p>A link that has sent no message for a while becomes idle. It then sends a quarter as many
- * heartbeats, as long as each is answered. The next message ends the idle state and restarts the
- * timeout, so failures are detected as quickly as on an active link.
+ * <p>A link that has sent no message for a while becomes idle. An idle link sends only a quarter as
+ * many heartbeats, provided that each heartbeat is answered. The next message ends the idle state
+ * and restarts the timeout, so a failure is then detected as quickly as on a link that was never
+ * idle.
  *
  * <p>A stall of the local event loop never causes a timeout. The timeout check is skipped once
  * after a stall, so that the loop can first read the data that arrived meanwhile.

@@ -9,8 +9,8 @@ import io.ashlar.dataplane.net.wire.FrameWriter;
 import io.ashlar.dataplane.net.wire.WireCodec;
 
 /**
- * Describes one end of a link, the connecting or the accepting one: the messages that this end
- * sends and receives, and the hello and heartbeat frames that it expects.
+ * Describes either the connecting or the accepting end of a link. It defines which messages that
+ * end sends and receives, and which hello and heartbeat frames it expects.
  */
 public sealed interface Side<S, R> {
 

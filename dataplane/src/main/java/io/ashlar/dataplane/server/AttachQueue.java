@@ -10,9 +10,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Limits how many clients attach volumes at the same time, and queues the others in FIFO order. An
- * attachment may have to take over its volume. Without a limit, thousands of simultaneous takeovers
- * would all time out, and would drop healthy mirrors from their in-sync sets.
+ * Limits how many clients attach volumes at the same time, and queues the others in FIFO order. To
+ * attach a volume, this server may first have to become its coordinator, which is called a
+ * takeover. Without a limit, thousands of simultaneous takeovers would all time out, and would drop
+ * healthy mirrors from their in-sync sets.
  *
  * <p>The limit is a number of permits, as in a semaphore. An attachment holds its permits for at
  * most one time slice (a turn). If it takes longer, it continues but releases the permits, so that

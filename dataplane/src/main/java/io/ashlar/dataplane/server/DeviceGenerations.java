@@ -26,10 +26,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects devices that were restored from an older image, or "rolled back" (protocol.md, H34). Each
- * device stores a generation that advances whenever the device is opened. This class compares that
- * generation with the one in the mapping tables, and then advances it. A rolled-back device must
- * not be used until {@link #quarantine} has returned. Thread-safe.
+ * Detects devices that were restored from an older image, or "rolled back" (protocol.md, hazard
+ * H34). Each device stores a counter, its generation, that advances whenever the device is opened.
+ * This class compares that generation with the one that the metadata group has recorded, and then
+ * advances it. A rolled-back device must not be used until {@link #quarantine} has returned.
+ * Thread-safe.
  */
 final class DeviceGenerations {
     private static final Logger LOG = LoggerFactory.getLogger(DeviceGenerations.class);

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Scrubs one device: reads all its data from disk, mirror by mirror and page by page, at a limited
- * rate (protocol.md, P10). A block that fails its checksum is reported to the volume's coordinator
- * repeatedly, until the block is repaired or deleted. Runs on one thread.
+ * rate (protocol.md, guarantee P10). A block that fails its checksum is reported to the volume's
+ * coordinator repeatedly, until the block is repaired or deleted. Runs on one thread.
  */
 final class DeviceScrub {
 

@@ -15,10 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports the flushed position of each extent that this server coordinates to the metadata group,
- * which uses it to detect rolled-back mirrors. Reports are sent in the background, so no client
- * waits for one (protocol.md, P9). Only the newest position of each extent is kept, and one request
- * is in flight at a time. Thread-safe; {@link #send} runs on one thread.
+ * Tells the metadata group how far the write history of each extent has been flushed, for the
+ * extents that this server coordinates. The group uses this to detect mirrors that were restored to
+ * an older state. Reports are sent in the background, so no client waits for one (protocol.md,
+ * guarantee P9). Only the newest report for each extent is kept, and one request is in flight at a
+ * time. Thread-safe; {@link #send} runs on one thread.
  */
 final class FlushReports {
     /**

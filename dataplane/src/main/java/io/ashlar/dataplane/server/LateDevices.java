@@ -11,13 +11,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings devices into service that a server cannot use at start-up: those whose disks are mounted
- * late, and those that were restored from an older image.
+ * Brings a device into service later if the server cannot use it at start-up, because its disk is
+ * not mounted yet or was restored from an older image.
  *
  * <p>Each device is registered with the metadata group before it is used, so that a disk that
  * belongs to another server is refused. If this server used such a disk, it would delete the
- * mirrors on it, because the mapping tables do not place them on this server. Runs on one thread at
- * a time.
+ * mirrors on it, because the metadata does not assign those mirrors to this server. Runs on one
+ * thread at a time.
  */
 final class LateDevices {
 

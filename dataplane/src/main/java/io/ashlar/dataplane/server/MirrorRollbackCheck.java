@@ -18,9 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares this server's mirrors with the flushed positions in the mapping tables, to find mirrors
- * that were restored to an older state. Such a mirror is thus resynced before it is needed, even if
- * its volume is idle (protocol.md, H33).
+ * Finds mirrors on this server that were restored to an older state. The metadata records how far
+ * each extent's write history has been flushed, and a restored mirror lacks some of those writes.
+ * Such a mirror is thus resynced before it is needed, even if its volume is idle (protocol.md,
+ * hazard H33).
  *
  * <p>The check runs on one thread, after start-up and whenever any server's session with the
  * metadata group begins or ends. It therefore also runs when this server's virtual machine is

@@ -9,8 +9,9 @@ import java.util.function.Consumer;
 
 /**
  * Closes the client connections of a volume when the metadata group requests it, so that the
- * clients reconnect. The group repeats a request in every heartbeat reply until it is acknowledged,
- * even across a leader change, but this class acts on each request only once. Used by one thread.
+ * clients reconnect. The group repeats a request in every heartbeat reply until this server
+ * acknowledges it, even if the group's leader changes. This class ignores the repetitions, and acts
+ * on each request only once. Used by one thread.
  */
 final class Reconnections {
 

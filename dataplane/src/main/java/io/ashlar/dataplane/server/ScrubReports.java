@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Passes the bad blocks that a scrub found to the volume's coordinator, which repairs them. If the
- * volume has no coordinator, this server starts one, which then receives the scrub's next report.
- * Calls block the scrub's thread.
+ * volume has no coordinator, this server starts one. The scrub reports bad blocks repeatedly, so
+ * the new coordinator learns of them from the next report. Calls block the scrub's thread.
  */
 class ScrubReports {
 

@@ -38,7 +38,7 @@ import java.util.function.Consumer;
 /**
  * Resolves export names and attaches volumes for the NBD front end. If this server already
  * coordinates a volume, or already forwards its I/O to the lease holder, the volume can be attached
- * even while the metadata group is unavailable (protocol.md, P9). Thread-safe.
+ * even while the metadata group is unavailable (protocol.md, guarantee P9). Thread-safe.
  */
 final class VolumeCatalog implements VolumeDirectory {
 

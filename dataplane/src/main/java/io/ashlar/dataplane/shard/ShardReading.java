@@ -9,7 +9,8 @@ import java.util.Map;
  *
  * @param volumes the metrics of the volumes that the shard coordinates, by volume name
  * @param peers the metrics of the servers to which the shard has or needs links
- * @param busy whether a coordinator has work, or a volume has mirrors joining, leaving or missing
+ * @param busy whether any coordinator on the shard has work, or any of its volumes has a mirror
+ *     that is joining, leaving or missing
  */
 public record ShardReading(
         Map<String, VolumeReading> volumes, Map<ServerId, PeerReading> peers, boolean busy) {}

@@ -10,7 +10,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * A shard's timer. It ticks every 25 ms while the shard has work. An idle shard still ticks once a
- * second, so that the timer can measure how late the event loop runs it. Runs on the shard's loop.
+ * second, so that the timer can measure the event loop's scheduling delay. Runs on the shard's
+ * loop.
  */
 final class Ticker {
     private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(25);

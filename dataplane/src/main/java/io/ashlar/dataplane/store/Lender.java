@@ -2,8 +2,8 @@ package io.ashlar.dataplane.store;
 
 /**
  * Lets a device run short pieces of work on the caller's thread, usually an event loop, which saves
- * waking the device thread. An implementation must keep serving its other clients if that work
- * hangs in a disk call.
+ * waking the device thread. If that work hangs in a disk call, the implementation must ensure that
+ * the thread's regular work still gets done.
  */
 public interface Lender {
 

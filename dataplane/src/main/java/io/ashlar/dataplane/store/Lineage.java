@@ -12,9 +12,9 @@ import java.util.Optional;
 
 /**
  * Identifies the parent snapshot (the "origin") from which a clone and its snapshots read the
- * blocks that the clone has not written. It is part of a mirror's label. Once a clone has copied
- * all of its parent's data, the volume itself no longer reads from the parent, but snapshots taken
- * before that still do.
+ * blocks that the clone has not written. A device stores the lineage with each mirror, in its
+ * {@code MirrorLabel}. Once a clone has copied all of its parent's data, the volume itself no
+ * longer reads from the parent, but snapshots taken before that still do.
  *
  * @param originVolume the parent's volume id, or 0 if neither the volume nor any of its snapshots
  *     reads from a parent
@@ -23,10 +23,11 @@ import java.util.Optional;
  * @param lastSnapshot the highest id of a snapshot that reads from the parent, or {@link
  *     Long#MAX_VALUE} while the volume itself still does; it never increases
  * @param originExtents the number of extents in the parent snapshot, or 0 if unknown
- * @param originCut the position of the parent snapshot in the parent's extent that has the same
- *     index as this mirror's extent. It distinguishes the snapshot from an abandoned attempt with
- *     the same id. It is {@link Position#START} if the parent has no such extent or the position is
- *     unknown
+ * @param originCut the epoch and sequence number at which the parent snapshot was taken. Each
+ *     extent has its own value; a mirror of the clone's extent N stores the value for the parent's
+ *     extent N. If taking the snapshot was retried, all attempts have the same snapshot id, and
+ *     this value identifies the one that succeeded. It is {@link Position#START} if the parent has
+ *     no extent N, or if the value is unknown
  */
 public record Lineage(
         long originVolume,

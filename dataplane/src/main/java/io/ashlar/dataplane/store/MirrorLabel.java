@@ -7,8 +7,9 @@ import io.ashlar.common.id.VolumeId;
 import java.util.Optional;
 
 /**
- * The metadata that a device stores with each mirror. The mapping tables can be rebuilt from these
- * labels alone. A coordinator refreshes the label each time it activates the extent.
+ * The metadata that a device stores with each mirror. If the metadata group's tables of volumes,
+ * extents and mirrors are lost, they can be rebuilt from these labels alone. A coordinator
+ * refreshes the label each time it takes over the extent.
  *
  * @param cluster the cluster that owns the mirror
  * @param volume the volume that the extent belongs to

@@ -5,7 +5,7 @@ import io.ashlar.metadata.model.EpochStart;
 import java.util.List;
 
 /**
- * A mirror's latest copy of its extent's in-sync set.
+ * The in-sync set of an extent, as one of the extent's mirrors last learned and stored it.
  *
  * @param setVersion the version of the in-sync set
  * @param inSync the mirrors in the in-sync set

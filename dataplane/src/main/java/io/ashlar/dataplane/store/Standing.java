@@ -1,11 +1,11 @@
 package io.ashlar.dataplane.store;
 
 /**
- * The persistent protocol state of a mirror. It is replaced atomically, and is durable before the
- * mirror acts on it.
+ * The persistent protocol state of a mirror. The state is replaced atomically, and the mirror acts
+ * on a new state only after that state is durable.
  *
  * @param accepted the highest epoch that the mirror has accepted; it never decreases
- * @param suspect whether the mirror may have lost unflushed data (protocol.md, P5)
+ * @param suspect whether the mirror may have lost unflushed data (protocol.md, guarantee P5)
  * @param maxTermNanos the duration of the longest read lease that the mirror has ever granted
  * @param roster the mirror's copy of the in-sync set
  */

@@ -3,16 +3,19 @@ package io.ashlar.dataplane.store;
 import io.ashlar.metadata.model.DeviceGeneration;
 
 /**
- * The generation that a device stores, which advances each time its server starts. Comparing it
- * with the generation in the mapping tables reveals that the device was restored from an older
- * image (protocol.md, "Rolled-back servers"). The server stores this value before it registers. The
- * mapping tables therefore hold {@code own}, or still hold {@code base} if the registration never
- * reached them.
+ * A counter on a device, its generation, that reveals whether the device was restored from an older
+ * image (protocol.md, "Rolled-back servers"). At each start, the server advances the generation,
+ * stores it on the device, and then registers it with the metadata group. A restored device thus
+ * has an older generation than the group.
  *
- * @param base the generation that the mapping tables held at the last start
+ * <p>The server may crash between storing and registering. So the device stores both the previous
+ * generation ({@code base}) and the new one ({@code own}), and it is not considered restored if the
+ * group has either of them.
+ *
+ * @param base the generation that the metadata group had at the last start
  * @param own the generation that the server registered, or tried to register, at the last start
- * @param rolledBack whether the server has detected a rollback that the mapping tables have not
- *     recorded yet
+ * @param rolledBack whether the server has detected that the device was restored, and the metadata
+ *     group has not recorded that yet
  */
 public record StoredGeneration(DeviceGeneration base, DeviceGeneration own, boolean rolledBack) {
     /** The value for a new device, or one that only earlier versions have opened. */

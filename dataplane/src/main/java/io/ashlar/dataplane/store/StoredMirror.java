@@ -14,9 +14,10 @@ import java.util.List;
  * @param standing the mirror's persistent protocol state. Recovery marks it as suspect (unflushed
  *     data may be lost) if the machine rebooted without a clean shutdown, if the log ends before
  *     the last completed sync, or if a sync failed
- * @param last the position of the mirror's newest change
+ * @param last the epoch and sequence number of the mirror's newest change
  * @param stale the blocks that an unfinished resync has yet to copy
- * @param cuts the mirror's snapshot points
+ * @param cuts the mirror's snapshots, each with the point in the write history at which it was
+ *     taken
  * @param floor the highest sequence number that the mirror's journal records as committed
  */
 public record StoredMirror(

@@ -6,8 +6,8 @@ import java.util.List;
 
 /**
  * Determines which clients may use a volume during one epoch (protocol.md, "Access control"). A
- * publication is a node's numbered permission to use the volume, and a client presents its number
- * when it attaches.
+ * volume can be published to client machines, which restricts it to those machines. Each such
+ * permission (a publication) has a number, and a client presents that number when it attaches.
  *
  * @param changes how many times the volume's list of publications had changed when the epoch began
  * @param numbers the numbers of the valid publications; if there are none, only clients that

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Records a snapshot's position (epoch and sequence number) in the history of each extent. A mark
- * is all that is needed to list the blocks that changed since the snapshot, even after the snapshot
- * has been deleted.
+ * Records when a snapshot was taken, as an epoch and a sequence number for each extent of the
+ * volume. A mark is all that is needed to list the blocks that changed since the snapshot, even
+ * after the snapshot has been deleted.
  *
  * @param volume the snapshot's volume
  * @param first the index of the first extent that the mark covers; in extents that it does not
  *     cover, all blocks count as changed
- * @param places the snapshot's position in each covered extent, in extent order
+ * @param places the epoch and sequence number for each covered extent, in extent order
  */
 public record SnapshotMark(VolumeId volume, int first, List<Place> places) {
 

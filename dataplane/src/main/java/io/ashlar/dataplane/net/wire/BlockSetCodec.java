@@ -3,10 +3,10 @@ package io.ashlar.dataplane.net.wire;
 import io.ashlar.common.block.BlockSet;
 
 /**
- * Encodes and decodes a set of blocks as a list of entries, which ascend by page (256 blocks) and
- * extend to the end of the frame's body. An entry is either a run of pages whose blocks are all in
- * the set, or a single page with a bitmap. The set of all blocks of a mirror thus takes 8 bytes;
- * the worst case is 40 bytes per page.
+ * Encodes and decodes a set of blocks as a list of entries. The entries are sorted by page (256
+ * blocks), and fill the rest of the frame's body. An entry is either a run of pages whose blocks
+ * are all in the set, or a single page with a bitmap. The set of all blocks of a mirror thus takes
+ * 8 bytes; the worst case is 40 bytes per page.
  */
 final class BlockSetCodec {
 

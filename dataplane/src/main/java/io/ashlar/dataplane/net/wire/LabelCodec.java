@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Encodes a mirror's metadata: its label, clone lineage and in-sync set. */
+/**
+ * Encodes a mirror's metadata: the volume and extent that it belongs to (its label), the parent
+ * snapshot if the volume is a clone (its lineage), and the in-sync set.
+ */
 final class LabelCodec {
 
     static final int MAX_NAME_BYTES = 1024;

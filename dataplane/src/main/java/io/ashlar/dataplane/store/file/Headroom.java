@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * Reserves space on btrfs, in a file that is allocated but never written. On btrfs every overwrite
  * needs new space, so even a write into preallocated space can fail when the file system is full.
  * When a write fails, a piece of the reserve file is freed and the write is retried (protocol.md,
- * P8). Thread-safe.
+ * guarantee P8). Thread-safe.
  */
 final class Headroom {
 

@@ -13,7 +13,8 @@ import org.slf4j.LoggerFactory;
  * repeatable.
  *
  * @param cacheIdentity the identity of the current page cache, which changes at a reboot or remount
- * @param salts the source of the random number (salt) that marks the records of each segment
+ * @param salts the source of the random number (salt) that each log segment gets, and that all
+ *     records in the segment repeat
  */
 record DeviceEnvironment(PageCacheIdentity cacheIdentity, LongSupplier salts) {
     private static final Logger LOG = LoggerFactory.getLogger(DeviceEnvironment.class);

@@ -10,8 +10,8 @@ import io.ashlar.common.block.Blocks;
  *     bounds the duration of a sync
  * @param checkpointBytes the number of log bytes between checkpoints; this bounds the replay at
  *     recovery
- * @param aheadBytes the number of zero bytes to write ahead of the log's end in file space that was
- *     never written, which speeds up small syncs; 0 disables this
+ * @param aheadBytes how many bytes beyond the log's end to fill with zeros in advance, if that part
+ *     of the file was never written. This speeds up small syncs; 0 disables it
  * @param mapPages the number of block map pages to cache in off-heap memory. Each takes 4 KiB and
  *     describes 1 MiB of data. When all are dirty, writes wait for a checkpoint
  * @param readThreads the number of threads for concurrent reads

@@ -15,10 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Scans the log in write order during recovery, from a given position to the first invalid record.
- * The log ends there either because the later records were never synced, or because it is damaged.
- * To let recovery tell these cases apart, the scan also finds the highest record number that is
- * known to have been synced.
+ * Scans the log in write order during recovery, from a given starting point to the first invalid
+ * record. The log ends there either because the later records were never synced, or because it is
+ * damaged. To let recovery tell these cases apart, the scan also finds the highest record number
+ * that is known to have been synced.
  */
 final class LogScan {
 

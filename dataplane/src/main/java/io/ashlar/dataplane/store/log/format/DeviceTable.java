@@ -13,15 +13,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The device table, which records how the device was shut down, and each mirror's label and
- * persistent state. The table is replaced atomically. It is stored outside the log, so that damage
- * to the log cannot make a mirror forget an epoch that it has accepted, and so that a full device
- * can still update the table.
+ * The device table, which records how the device was shut down, and for each mirror which extent it
+ * belongs to and its persistent protocol state. The table is replaced atomically. It is stored
+ * outside the log, so that damage to the log cannot make a mirror forget an epoch that it has
+ * accepted, and so that a full device can still update the table.
  *
- * @param cacheIdentity the identity of the page cache at the time the device was last opened
+ * @param cacheIdentity a value that changes when the page cache is lost, as in a reboot; recorded
+ *     when the device was last opened
  * @param clean whether the device was closed cleanly
- * @param syncFailed whether a write or sync has failed, and recovery has not yet marked the mirrors
- *     as suspect for it
+ * @param syncFailed whether a write or sync has failed. Recovery clears this flag when it marks the
+ *     mirrors as suspect, which means that they may have lost unflushed data
  * @param end the number of the log's last record plus 1; valid only after a clean shutdown
  * @param rows one row per mirror
  */

@@ -3,8 +3,8 @@ package io.ashlar.dataplane.store.log.format;
 /**
  * A position between two log records.
  *
- * @param generation the generation (the unique number of this use) of the segment that holds the
- *     previous record, or 0 at the start of the log
+ * @param generation the generation of the segment that holds the previous record, or 0 at the start
+ *     of the log. A segment gets a new, unique generation number each time it is reused
  * @param end the previous record's number plus 1
  * @param number the next record's number, counted from 1; it exceeds {@code end} only where damaged
  *     records were discarded

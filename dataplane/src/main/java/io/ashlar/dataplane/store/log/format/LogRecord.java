@@ -7,31 +7,33 @@ import java.nio.ByteOrder;
 import java.util.stream.IntStream;
 
 /**
- * The logical content of a log record, without its frame and payload.
+ * The logical content of a log record, without its framing (such as lengths and checksums) and
+ * without its payload.
  *
- * <p>The meaning of {@code first} depends on the record type:
+ * <p>The meaning of the field {@code first} depends on the record type:
  *
  * <ul>
- *   <li>Records for a range of blocks (WRITE, ZERO, REPAIR): the first block number.
- *   <li>Records for one page of 256 blocks (COPY, RELOCATE) or for its block map page (MAP_PAGE,
- *       MAP_CHANGES): the page number.
- *   <li>A part of a block map's index (MAP_INDEX): the part number.
- *   <li>A snapshot point (CUT): the snapshot id.
- *   <li>A change that garbage collection has moved (TAIL): the same value as in the original
- *       record.
+ *   <li>WRITE, ZERO and REPAIR affect a range of blocks, and the field is the first block's number.
+ *   <li>COPY and RELOCATE hold blocks of one page (256 blocks), and MAP_PAGE and MAP_CHANGES hold
+ *       the block map entries of one page. The field is the page number.
+ *   <li>MAP_INDEX holds one part of a block map's index, and the field is the part number.
+ *   <li>CUT marks a snapshot, and the field is the snapshot id.
+ *   <li>TAIL holds a change that garbage collection has moved, and the field has the same value as
+ *       in the original record.
  * </ul>
  *
  * @param type the record type
  * @param trim whether the zeroed blocks become a hole; used by ZERO records and their moved copies
  * @param owner the mirror that the record belongs to
- * @param position the position of the change, or the start position of a resync; {@code START} if
- *     the record type has no position
+ * @param position the epoch and sequence number of the change, or those at which a resync starts;
+ *     {@code START} for record types that have neither
  * @param first the block, page, index part or snapshot that the record refers to, as listed above
  * @param blocks the number of blocks or entries
  * @param floor the highest sequence number known to be on every mirror that must acknowledge writes
- * @param layer in a record that stores part of a block map, the layer of that map (see {@code
- *     SnapshotVersions}). Snapshot points and resync starts use this field for the number of map
- *     pages to reserve for old block versions
+ * @param layer in a record that stores part of a block map, which of the mirror's maps that is; a
+ *     mirror has additional maps (layers) for the old block versions that snapshots need (see
+ *     {@code SnapshotVersions}). In a record that marks a snapshot or the start of a resync, the
+ *     field instead holds the number of map pages to reserve for old block versions
  * @param body the type-specific fields, little-endian
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared

@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The root of a checkpoint, which holds the state of all mirrors at one log position. The block
- * maps and their indexes are too large for the root. They are stored in the log, and the root holds
- * the log offsets of the indexes.
+ * The top-level record (root) of a checkpoint. It holds the state of all mirrors as of one point in
+ * the log. The block maps and their indexes are too large for the root. They are stored in the log,
+ * and the root holds the log offsets of the indexes.
  *
  * @param position the log position at which recovery starts to replay
  * @param segments the segments that were in use when the checkpoint finished

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A mirror's row in the device table.
+ * The entry for one mirror in the {@code DeviceTable}, which a device stores outside its log.
  *
  * @param birth the number that distinguishes the mirror from earlier ones with the same id; see
  *     {@link Owner}

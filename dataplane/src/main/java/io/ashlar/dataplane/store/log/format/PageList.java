@@ -6,9 +6,9 @@ import java.util.AbstractList;
 import java.util.RandomAccess;
 
 /**
- * The locations of a mirror's block map pages, as listed in a checkpoint root of format version 1.
- * The list decodes its 16-byte entries on access, because a large device has too many pages to
- * allocate an object for each.
+ * The locations of a mirror's block map pages, as a checkpoint lists them in version 1 of the disk
+ * format. The list decodes its 16-byte entries on access, because a large device has too many pages
+ * to allocate an object for each.
  */
 public final class PageList extends AbstractList<PageList.Page> implements RandomAccess {
 

@@ -9,10 +9,12 @@ import java.nio.ByteOrder;
 /**
  * A marker on disk that holds the number of the last log record submitted with direct I/O. The
  * kernel reports a failed direct write only to the submitting process. If that process is killed
- * before it sees the error, this marker lets recovery detect the missing records (protocol.md, P5).
+ * before it sees the error, this marker lets recovery detect the missing records (protocol.md,
+ * guarantee P5).
  *
- * <p>The marker is stored after the {@link SyncedMark}, in the same file. It need not be synced,
- * because recovery assumes lost writes anyway if the page cache was lost.
+ * <p>The marker is stored after the {@link SyncedMark}, in the same file. It need not be synced. An
+ * unsynced marker is lost only if the page cache is lost, and in that case recovery assumes anyway
+ * that writes were lost.
  *
  * @param through the number of the last submitted record, or 0 if none is known
  */

@@ -7,7 +7,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Encodes a list of snapshot points. Each takes 24 bytes: snapshot id, epoch and seq. */
+/**
+ * Encodes a list of a mirror's snapshots. Each takes 24 bytes: the snapshot's id, and the epoch and
+ * sequence number at which it was taken.
+ */
 public final class SnapshotPointsBody {
 
     public static final int CUT_BYTES = 3 * Long.BYTES;

@@ -34,8 +34,8 @@ import java.util.stream.IntStream;
  *
  * <ul>
  *   <li>the blocks that a block map points to;
- *   <li>the complete records of recent changes that a takeover may still need, which are those
- *       above the mirror's floor;
+ *   <li>the complete records of changes that the mirror does not yet know to be committed, because
+ *       a new coordinator may need to replay them on other mirrors;
  *   <li>the stored pages of the block maps.
  * </ul>
  *

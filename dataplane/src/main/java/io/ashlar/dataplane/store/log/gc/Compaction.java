@@ -9,9 +9,9 @@ import java.util.function.IntSupplier;
 
 /**
  * Moves live data into the first segments of the log file (the front), so that {@link LogShrinker}
- * can truncate the file. It runs on the device thread while there are no client requests. Each run
- * is limited to a number of rounds that is proportional to the log's length, so it always
- * terminates.
+ * can truncate the file. It runs on the device thread while there are no client requests. A run
+ * consists of rounds, such as emptying one segment. The number of rounds is limited in proportion
+ * to the log's length, so a run always terminates.
  */
 public final class Compaction {
 

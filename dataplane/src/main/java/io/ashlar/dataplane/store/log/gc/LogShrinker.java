@@ -12,8 +12,8 @@ import java.io.IOException;
 /**
  * Returns unused space to the file system by truncating the log file, once the file has been longer
  * than necessary for two minutes. The segments that are preallocated for future writes are kept, so
- * that no write fails if other users then fill the file system (protocol.md, P8). Runs on the
- * device thread.
+ * that no write fails if another program then fills the file system (protocol.md, guarantee P8).
+ * Runs on the device thread.
  */
 public final class LogShrinker {
 

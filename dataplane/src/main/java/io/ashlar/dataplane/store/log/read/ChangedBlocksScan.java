@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 /**
  * Lists the blocks of a mirror that changed after a given sequence number, so that a resync can
  * copy them. Changes appended during the scan may or may not be included. That is harmless, because
- * the coordinator sends those changes to the resync target directly.
+ * the coordinator sends those changes directly to the mirror that is being resynced.
  */
 public final class ChangedBlocksScan implements IncrementalJobs.Job {
 

@@ -30,23 +30,24 @@ import org.jspecify.annotations.Nullable;
  * reply, for these reasons:
  *
  * <ol>
- *   <li>The read overtakes no earlier change. {@link PendingChanges} counts the unanswered changes
- *       to the same pages or to the entire mirror, including its creation and deletion, and the
- *       read proceeds only if there are none. An answered change is in the map and in the file. A
- *       read may overtake other reads, syncs and all other requests.
+ *   <li>The read overtakes no earlier change. It proceeds only if {@link PendingChanges} shows no
+ *       unanswered change to the pages being read, and none to the mirror as a whole, such as its
+ *       creation or deletion. A change that has been answered is already in the map and in the
+ *       file. A read may overtake other reads, syncs and all other requests.
  *   <li>The read sees a consistent map, because {@link MapSeqLock} validates the lookup.
- *   <li>The data has been written to the file. After the lookup, the read checks {@code
- *       LogTail.maybeUnwritten}, which becomes true for an offset before a map points to it, and
- *       false after the write. This check matters for blocks that garbage collection is moving.
- *   <li>The data has not been overwritten. A reused segment gets a new generation before its first
- *       write, and the read compares the generation before and after reading. Reads therefore need
- *       not pin segments, and never delay garbage collection.
+ *   <li>The data has been written to the file. After the lookup, the read checks that {@code
+ *       LogTail.maybeUnwritten} is false for the data's offset. That method returns true from
+ *       before any map points to the offset until the data has been written. This check matters for
+ *       blocks that garbage collection is moving.
+ *   <li>The data has not been overwritten. A reused segment gets a new generation number before its
+ *       first write, and the read compares the generation before and after reading. Reads therefore
+ *       need not pin segments, and never delay garbage collection.
  *   <li>The device had not failed when the lookup began, and stays open until the read ends.
  *       Closing first refuses new reads, and then waits for all readers and disk reads.
  * </ol>
  *
- * <p>This argument does not rely on checksums, but they are still verified (protocol.md, P10). The
- * device thread handles checksum mismatches and lost blocks.
+ * <p>This argument does not rely on checksums, but they are still verified (protocol.md, guarantee
+ * P10). The device thread handles checksum mismatches and lost blocks.
  */
 public final class FastPathReads implements AutoCloseable {
 

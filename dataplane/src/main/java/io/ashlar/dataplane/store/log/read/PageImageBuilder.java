@@ -13,9 +13,9 @@ import java.util.List;
 
 /**
  * Builds a {@link PageImage}, the copy of one page of a mirror that a resync sends. It looks up the
- * block versions on the device thread. The image includes the requested blocks in order, each with
- * all its needed versions, until it would exceed 256 versions with data. It always includes at
- * least one block.
+ * block versions on the device thread. It adds the requested blocks in order, each with its current
+ * version and the old versions that snapshots need. It stops early if the image would hold more
+ * than 256 blocks' worth of data, but always adds at least one block.
  *
  * <p>An unreadable old version does not fail the request. It is marked as lost in the image,
  * because the block's current version is still worth copying.

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Scrubs one page (256 blocks) of a mirror, including the old block versions that snapshots need.
- * It verifies the blocks, the stored map pages that describe them, and the index parts that locate
- * those map pages. It reads from the disk and bypasses the page cache.
+ * It verifies the blocks, the pages of the block map that describe them, and the parts of the map's
+ * index that locate those pages in the log. It reads from the disk and bypasses the page cache.
  *
  * <ul>
  *   <li>Damage to the current version of a block is reported in the reply.

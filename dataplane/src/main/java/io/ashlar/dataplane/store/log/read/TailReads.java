@@ -20,8 +20,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads a mirror's recent changes in their original form. During a takeover, the new coordinator
- * replays them on mirrors that are behind. Runs on the device thread.
+ * Reads a mirror's recent changes from the log, as the individual changes that the mirror received.
+ * When a new coordinator takes over the extent, it replays them on mirrors that are behind. Runs on
+ * the device thread.
  */
 public final class TailReads {
 

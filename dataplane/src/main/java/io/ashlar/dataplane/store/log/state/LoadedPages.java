@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A sparse array of the block map pages that are in memory. It is allocated in chunks, and only
- * where pages are loaded, because a map of old block versions may use only one page out of
- * millions.
+ * where pages are loaded, to save memory. A map that holds only the old block versions for
+ * snapshots may use just one of its millions of pages.
  */
 final class LoadedPages {
 

@@ -23,10 +23,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Locates the pages of a block map in the log.
  *
- * <p>A large device has millions of map pages, too many to list in the checkpoint root. The index
- * is therefore stored in the log too, in parts that each cover 128 map pages, and the root lists
- * the parts. A checkpoint stores the parts that have changed. A part is loaded on first use and
- * then stays in off-heap memory, which takes 32 MiB for each TiB of blocks that were ever written.
+ * <p>A large device has millions of map pages, too many to list in a checkpoint's top-level record
+ * (the root). The index is therefore stored in the log too, in parts that each cover 128 map pages,
+ * and the root lists the parts. A checkpoint stores the parts that have changed. A part is loaded
+ * on first use and then stays in off-heap memory, which takes 32 MiB for each TiB of blocks that
+ * were ever written.
  *
  * <p>Each part is stored twice, because one flipped bit would otherwise make 128 MiB of blocks
  * unreachable. The two copies are adjacent, so an unreadable sector can still destroy both.

@@ -14,8 +14,9 @@ import java.nio.ByteOrder;
 import java.util.List;
 
 /**
- * The in-memory state of one mirror: its row in the device table, and everything that replaying its
- * log records yields, such as its block map, snapshots and newest position.
+ * The in-memory state of one mirror. It consists of the mirror's entry in the device table, and of
+ * everything that replaying its log records yields, such as its block map, its snapshots, and the
+ * epoch and sequence number of its newest change.
  */
 public final class MirrorState {
 

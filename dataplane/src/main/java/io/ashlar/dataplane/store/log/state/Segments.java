@@ -12,9 +12,10 @@ import java.util.Optional;
 import java.util.function.IntConsumer;
 
 /**
- * The segment usage table. It records which segments are in use, their generations, and how much
- * live data each holds. Segment {@code i} starts at offset {@code i * segmentBytes} in the log
- * file. Runs on the device thread, except for {@link #generationAt}.
+ * The segment usage table. It records which segments are in use, their generations (a number that
+ * changes each time a segment is reused), and how much live data each holds. Segment {@code i}
+ * starts at offset {@code i * segmentBytes} in the log file. Runs on the device thread, except for
+ * {@link #generationAt}.
  */
 public final class Segments {
 

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Holds the snapshots of a mirror, and the old block versions that only those snapshots need. A
  * version is a block's entry in a block map, and has the sequence number (seq) of the change that
- * wrote it. For each block, a snapshot sees the version with the highest seq that does not exceed
- * the seq of the snapshot point.
+ * wrote it. A snapshot also has a seq, and for each block it sees the newest version that was
+ * written at or before that seq.
  *
  * <p>Current versions are in the mirror's own block map, called the head. Old versions are in
  * additional, sparse block maps, called layers. When a change replaces a version that a snapshot

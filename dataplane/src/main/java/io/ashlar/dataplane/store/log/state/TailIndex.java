@@ -3,9 +3,10 @@ package io.ashlar.dataplane.store.log.state;
 import java.util.Arrays;
 
 /**
- * Locates the log records of a mirror's recent changes, which a takeover may need to replay on
- * another mirror. These are the changes above the mirror's floor, the highest sequence number (seq)
- * known to be committed. Their seqs are contiguous, so the index is a ring buffer.
+ * Locates the log records of a mirror's recent changes, which a new coordinator may need to replay
+ * on another mirror. These are the changes after the highest sequence number (seq) that the mirror
+ * knows to be committed. The code calls that seq the floor. Their seqs are contiguous, so the index
+ * is a ring buffer.
  *
  * <p>An entry holds the log offset in units of 8 bytes (low 44 bits) and the number of payload
  * blocks (high 20 bits). {@link Segments} counts these blocks as in use, so that their segments are

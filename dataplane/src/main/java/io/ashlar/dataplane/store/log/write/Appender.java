@@ -5,9 +5,10 @@ import io.ashlar.dataplane.store.log.state.MirrorState;
 import java.io.IOException;
 
 /**
- * Appends records that change a mirror. If a running checkpoint has yet to store the block map
- * pages that a record changes, those pages are stored first. The record is then appended to the
- * log, and applied to the mirror's in-memory state. Runs on the device thread.
+ * Appends records that change a mirror. A running checkpoint must store the block map as it was
+ * when the checkpoint began. So if the record changes a map page that the checkpoint has not stored
+ * yet, that page is stored first. The record is then appended to the log, and applied to the
+ * mirror's in-memory state. Runs on the device thread.
  */
 public final class Appender {
 

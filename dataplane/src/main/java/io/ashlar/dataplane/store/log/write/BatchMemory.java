@@ -6,9 +6,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * The buffer in which batches of log records are assembled, aligned for direct I/O. While direct
- * writes from the buffer are in flight, it is used as a ring: the next batch is assembled in a
- * region (a window) that follows the memory of those writes.
+ * The buffer in which batches of log records are assembled, aligned for direct I/O. Memory that a
+ * direct write is still using must not be overwritten. So while such writes are in flight, the
+ * buffer is used as a ring, and the next batch is assembled in the region (window) after theirs.
  */
 public final class BatchMemory {
     public static final int PAGE = 4 << 10;

@@ -24,8 +24,8 @@ import java.util.List;
  * <p>The steps run in this order, which makes a crash safe at any point:
  *
  * <ol>
- *   <li>Append every map page that was dirty at the checkpoint's position. If a new write is about
- *       to change such a page, the page is appended first.
+ *   <li>Append every map page that was dirty when the checkpoint began. If a new write is about to
+ *       change such a page, the page is appended first.
  *   <li>Append the index parts that locate those pages.
  *   <li>Sync the log.
  *   <li>Replace the checkpoint root, the file that locates the index parts.

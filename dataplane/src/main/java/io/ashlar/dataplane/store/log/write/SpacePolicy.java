@@ -12,9 +12,9 @@ import io.ashlar.dataplane.store.log.state.Segments;
  * the device thread.
  *
  * <p>Some segments are reserved, and cannot be used for new data, so that trims, zeroing, repairs,
- * garbage collection and checkpoints can always proceed (protocol.md, P8). Live data may fill 13/16
- * of the other segments. At a higher utilization, write amplification would be large, and storing
- * the changed block maps would use as much space as garbage collection frees.
+ * garbage collection and checkpoints can always proceed (protocol.md, guarantee P8). Live data may
+ * fill 13/16 of the other segments. At a higher utilization, write amplification would be large,
+ * and storing the changed block maps would use as much space as garbage collection frees.
  *
  * <p>The device reports less free space than it really has; the difference is the margin. A
  * coordinator checks the reported space before it gives a write a sequence number, but other

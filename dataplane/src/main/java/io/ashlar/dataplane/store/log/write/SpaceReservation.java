@@ -10,7 +10,7 @@ import java.util.function.IntSupplier;
  * other users, and so may fill up before the device does. The device then limits itself to the
  * space that it has already allocated, and behaves as full: changes in flight use the preallocated
  * space, and new changes are refused. The limit is lifted when the file system has space again
- * (protocol.md, P8). Runs on the device thread.
+ * (protocol.md, guarantee P8). Runs on the device thread.
  */
 public final class SpaceReservation {
 
