@@ -23,12 +23,12 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Exports a second, conventionally named copy of each metric whose name in earlier releases
- * violates Prometheus' naming conventions. This needs code, because the JMX exporter's rules can
- * neither create a histogram nor give an attribute two names.
+ * Exports some metrics a second time, under names that follow Prometheus' naming conventions. Their
+ * original names, which come from earlier releases, violate those conventions. This needs code,
+ * because the JMX exporter's rules can neither create a histogram nor give an attribute two names.
  *
- * <p>A copy needs a different base name, because OpenMetrics treats {@code x} and {@code x_total}
- * as one family.
+ * <p>Adding a suffix to the original name is not enough, because OpenMetrics treats {@code x} and
+ * {@code x_total} as one family.
  */
 final class ConventionalNames {
 

@@ -20,8 +20,8 @@ import java.util.function.DoubleConsumer;
 import java.util.function.Supplier;
 
 /**
- * Creates and repairs backups. To back up a live volume, it takes a temporary snapshot, which it
- * deletes afterwards, even on failure or JVM shutdown.
+ * Creates and repairs backups. To back up a volume's current content, it takes a temporary
+ * snapshot. It deletes that snapshot afterwards, even on failure or JVM shutdown.
  */
 public final class BackupCreation {
     /** Writes a snapshot to the store. */

@@ -9,7 +9,10 @@ import io.ashlar.metadata.api.Query;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Access to both the metadata group and the storage servers, for actions that move data. */
+/**
+ * Gives an operation that copies volume data, such as a backup, access to both the metadata group
+ * and the storage servers.
+ */
 public interface ClusterAccess extends MetadataRequests {
 
     /** Runs {@code work} with a metadata client, which is valid only until it returns. */

@@ -5,8 +5,8 @@ import io.ashlar.ops.tool.IfEnded;
 import java.util.function.Consumer;
 
 /**
- * Deletes a newly created volume unless it is filled completely, so that a failed or interrupted
- * restore leaves no partial volume.
+ * Deletes the volume that was created for a restore if the restore fails or is interrupted, so that
+ * no partly restored volume is left behind.
  */
 final class NewVolumeGuard {
 

@@ -1,6 +1,9 @@
 package io.ashlar.ops.action;
 
-/** Receives the progress of one copy. Calls must not overlap. */
+/**
+ * Receives progress updates from one data transfer, such as a backup or a restore. It must not be
+ * called concurrently.
+ */
 public interface Progress {
 
     /**

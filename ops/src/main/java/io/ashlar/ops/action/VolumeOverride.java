@@ -25,9 +25,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Promotes a stale mirror into the in-sync set at an operator's request, or previews which writes
- * that would lose. This is the only way in which a stale mirror may serve data (property P6 in
- * protocol.md).
+ * Lets an operator declare that a stale mirror, one that has missed writes, is in sync. It can also
+ * preview which writes would be lost. A stale mirror never serves data without such an override
+ * (property P6 in protocol.md).
  */
 public final class VolumeOverride {
 

@@ -9,7 +9,7 @@ import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.report.VolumeReport;
 import java.util.function.UnaryOperator;
 
-/** Changes a volume's mirror counts or limits, and waits until its coordinator applies them. */
+/** Changes a volume's mirror counts or I/O limits, and waits until its coordinator applies them. */
 public final class VolumePolicyChange {
 
     private final MetadataClient metadata;

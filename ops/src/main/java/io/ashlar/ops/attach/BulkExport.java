@@ -10,8 +10,8 @@ import java.util.Optional;
  * The volume or snapshot that a {@link BulkClient} connects to.
  *
  * @param servers the servers that may serve it, in order of preference
- * @param confirm a check that runs after each connect, and throws if the name now refers to another
- *     volume or snapshot
+ * @param confirm a check that runs after each connect, and throws if the NBD export name now refers
+ *     to another volume or snapshot
  * @param patience the timeout after which a server that sends no replies counts as failed
  */
 public record BulkExport(

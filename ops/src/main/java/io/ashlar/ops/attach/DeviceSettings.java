@@ -5,12 +5,12 @@ import java.time.Duration;
 /**
  * The configuration of a kernel NBD device.
  *
- * @param identity the backend identifier; the driver accepts a new connection only if the request
- *     has the same identifier
+ * @param identity a string that identifies the attached volume (the driver's "backend identifier");
+ *     the driver accepts a replacement connection only if it comes with the same string
  * @param bytes the size of the device
  * @param flags the transmission flags that the server sent
- * @param requestLimit the timeout after which the driver marks a request's connection as dead and
- *     resends the request on another one, in whole seconds; at least 1 s
+ * @param requestLimit the request timeout, in whole seconds and at least 1 s. When it expires, the
+ *     driver marks the connection as dead and resends the request on another one.
  * @param deadLimit the timeout after which requests fail if the device has no connection
  */
 record DeviceSettings(

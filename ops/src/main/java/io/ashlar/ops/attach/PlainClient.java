@@ -6,8 +6,8 @@ import io.ashlar.common.error.StorageException;
 import java.nio.ByteBuffer;
 
 /**
- * A minimal NBD client with one request in flight, used to exercise a server in the AOT training
- * run and in tests. Not thread-safe.
+ * A minimal NBD client with one request in flight, used by tests and by {@code ashlar train}, which
+ * builds the JVM's start-up cache. Not thread-safe.
  */
 public final class PlainClient implements AutoCloseable {
 

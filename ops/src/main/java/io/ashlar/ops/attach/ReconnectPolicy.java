@@ -8,13 +8,13 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Decides when to replace a device's failed connections, and which server to try. It does no I/O
- * and is deterministic except for jitter. Times are nanoseconds of one monotonic clock.
+ * Decides when to replace a kernel NBD device's failed connections, and which server to try. It
+ * does no I/O and is deterministic except for jitter. Times are nanoseconds of one monotonic clock.
  *
- * <p>The server whose connections failed is tried last, because if its process has exited, any
- * other server can serve the volume at once. After each unsuccessful round over all servers there
- * is a pause. The first pauses are short, because a failover may be in progress; later ones grow
- * with backoff.
+ * <p>The server whose connections failed is tried last: its process may have exited, and then any
+ * other server can serve the volume at once. When all servers have been tried without success,
+ * there is a pause before the next round. The first pauses are short, because a failover may be in
+ * progress; later ones grow with backoff.
  *
  * <p>A new connection may show that the volume has grown. A resize waits for all requests in flight
  * and blocks new ones. The device is therefore resized only when all connections are alive and the

@@ -19,8 +19,8 @@ import java.util.Objects;
  * @param size the volume's size in bytes
  * @param data the number of bytes in allocated blocks
  * @param sent the number of bytes that this backup wrote to the store
- * @param mark the snapshot's position in the volume's write history; the next backup sends the
- *     changes after this position
+ * @param mark a token that identifies the last writes that the snapshot includes; the next backup
+ *     sends only the blocks that were written later
  * @param encrypted whether the volume was encrypted; the target of a restore must then be
  *     encrypted, too
  * @param map the location of the backup's block map ({@link BackupMap})

@@ -16,11 +16,11 @@ import java.util.function.DoubleConsumer;
  * lock. The steps are:
  *
  * <ol>
- *   <li>Upload the changed blocks and the block maps in packs, and write a checkpoint from time to
- *       time.
+ *   <li>Upload the changed blocks and the block maps, grouped into large objects called packs. From
+ *       time to time, write a checkpoint, which records the packs uploaded so far.
  *   <li>Write a final checkpoint that refers to the whole backup. Pruning keeps the packs of a
- *       checkpoint, so they survive even if another command takes over the lock just before the
- *       root is written.
+ *       checkpoint, so they survive even if another command takes over the lock and prunes just
+ *       before the last step.
  *   <li>List the store, to confirm that it has every pack that the backup needs.
  *   <li>Write the root, the object that makes the backup visible. Report success only if the lock
  *       is still held afterwards.

@@ -13,7 +13,10 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/** The master secret of an encrypted store. Each pack's key is derived from it with HKDF-SHA256. */
+/**
+ * The master secret of an encrypted backup store. Each encrypted object in the store has its own
+ * key, which is derived from this secret with HKDF-SHA256.
+ */
 public final class BackupKey {
 
     private static final int LEAST_BYTES = 32;

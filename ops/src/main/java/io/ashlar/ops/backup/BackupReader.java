@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 
 /**
  * Verifies and restores the backups of one volume. It takes no lock and works on a read-only store.
- * A concurrent pruning may therefore move a backup's data or delete the backup. This class detects
- * both cases, and does not report them as damage.
+ * Another command that prunes the store at the same time may therefore move a backup's data or
+ * delete the backup. This class detects both cases, and does not report them as damage.
  */
 final class BackupReader {
     private static final Pattern DATED =

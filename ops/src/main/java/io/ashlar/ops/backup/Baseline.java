@@ -11,10 +11,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Chooses the earlier data that a new backup builds on, and reports how the snapshot differs from
- * it. There are two sources, and either may be absent: the checkpoint of an interrupted backup
- * covers the offsets that this backup had reached, and the latest usable complete backup (the base)
- * covers the remaining offsets.
+ * Chooses the earlier data that a new backup builds on, and reports which blocks of the snapshot
+ * differ from that data and must be uploaded.
+ *
+ * <p>If an earlier backup was interrupted, the data that it uploaded is reused, up to the offset
+ * recorded in its checkpoint. For the rest of the volume, the new backup builds on the latest
+ * usable complete backup, called the base. The checkpoint, the base or both may be absent.
  */
 final class Baseline {
 

@@ -5,10 +5,11 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * Writes and deletes the checkpoints of one backup run. A checkpoint has the same format as a
- * backup's root object, but its block map is complete only up to some offset. If the run is
- * interrupted, the next backup resumes from the checkpoint, and pruning keeps the packs that it
- * refers to. Used by one thread.
+ * Writes and deletes the checkpoints of one backup run. A checkpoint records what has been uploaded
+ * so far, so that the next backup can resume an interrupted run. Pruning does not delete the data
+ * that a checkpoint refers to. A checkpoint has the same format as the object that describes a
+ * finished backup (its root), but its block map is complete only up to some offset. Used by one
+ * thread.
  */
 final class Checkpoints {
     /**

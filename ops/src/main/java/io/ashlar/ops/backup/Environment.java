@@ -11,7 +11,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The settings and system services that backup commands use. Tests replace some of them.
  *
- * @param packBytes the size at which a pack is full and is uploaded
+ * @param packBytes the size at which a pack (an object that collects backup data) is full and is
+ *     uploaded
  * @param threads creates an executor for each group of concurrent requests
  * @param owner the identity that this process records in its locks
  * @param warnings receives messages about problems that do not stop the command

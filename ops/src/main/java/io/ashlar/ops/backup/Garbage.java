@@ -10,10 +10,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Finds and deletes the unreferenced objects of one volume in a backup store. A pack is kept if a
- * retained backup refers to it. It is also kept if the checkpoint of an unfinished backup or a
- * pending root (see {@code RootReplacement}) refers to it, because the command that wrote that
- * object may still be running and may complete at any time.
+ * Finds and deletes the unreferenced objects of one volume in a backup store. A pack (an object
+ * that holds backup data) is kept if a retained backup refers to it.
+ *
+ * <p>A pack is also kept if an unfinished command needs it, because that command may still be
+ * running. An unfinished backup records the packs that it needs in a checkpoint. A command that
+ * rewrites a backup records them in a pending root, which is an advance copy of the backup's new
+ * description (see {@code RootReplacement}).
  */
 final class Garbage {
 

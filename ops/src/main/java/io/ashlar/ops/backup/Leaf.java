@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The block map of one 128 MiB part of a volume. It maps each allocated block to a position in a
- * chunk, which is a group of up to 64 blocks that are compressed together. Unmapped blocks are
- * zeros. Mutable; used by one thread.
+ * The block map of one 128 MiB part of a volume. A backup stores blocks in chunks, which are groups
+ * of up to 64 blocks that are compressed together. For each allocated block, this map gives the
+ * chunk and the block's index in it. Unmapped blocks are zeros. Mutable; used by one thread.
  */
 final class Leaf {
 

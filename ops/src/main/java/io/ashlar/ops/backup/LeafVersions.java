@@ -11,8 +11,9 @@ import java.util.function.Predicate;
 
 /**
  * Iterates over the block maps of several backups, one 128 MiB part of the volume at a time, in
- * bounded memory. A version of a part is one distinct {@link Leaf}; it is read once, even if
- * several backups share it. No data chunk spans two parts, so a visitor can discard its state at
+ * bounded memory. Each backup has a map of each part, a {@link Leaf}, and backups share that leaf
+ * if the part did not change between them. Each distinct leaf, called a version of the part, is
+ * read only once. No chunk of stored data spans two parts, so a visitor can discard its state at
  * the end of each part. Used by one thread.
  */
 final class LeafVersions {

@@ -12,9 +12,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Identifies the process that holds a lock, and its scheduled job if it has one. The identity is
- * part of the lock object's name. Another command can therefore see that the holder has exited or
- * was replaced, and need not wait for the lock to expire.
+ * Identifies the process that holds a lock in a backup store and, for a scheduled backup, the job
+ * that it runs. The identity is part of the lock object's name. Another command can therefore see
+ * that the holder has exited or that its job was reassigned, and need not wait for the lock to
+ * expire.
  *
  * @param machine a digest of the boot id and the PID namespace, or {@link #NONE} if they are
  *     unknown

@@ -9,8 +9,8 @@ import java.util.Set;
 
 /**
  * Updates the block map of an earlier backup to match a new snapshot, one part of the volume at a
- * time. It uploads the blocks that have changed, and those whose pack is missing or damaged. One
- * thread calls it; reading and compression run on worker threads.
+ * time. It uploads the blocks that have changed, and those whose earlier copy in the store is
+ * missing or damaged. One thread calls it; reading and compression run on worker threads.
  */
 final class MapUpdate implements AutoCloseable {
     /** Is notified after each chunk of how far the block map is complete. */

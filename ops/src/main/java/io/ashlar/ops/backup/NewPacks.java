@@ -12,8 +12,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Writes and uploads the new packs of one command. Data and block maps go into separate packs. Used
- * by one thread.
+ * Writes and uploads the packs that one backup command creates. A pack is an object in the store
+ * that holds many compressed pieces of data or of block maps. Data and block maps go into separate
+ * packs. Used by one thread.
  */
 final class NewPacks implements AutoCloseable {
     private static final int UPLOADS = 16;

@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads many frames from packs concurrently. Frames that lie close together in a pack are fetched
- * with a single request. One thread calls it.
+ * Reads many frames (compressed pieces of a backup) concurrently from the pack objects that hold
+ * them. Frames that lie close together in a pack are fetched with a single request. One thread
+ * calls it.
  */
 final class PackReader implements AutoCloseable {
     /** Receives the frames that were read, and the errors of those that could not be read. */

@@ -6,7 +6,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Collects frames in packs, and starts the upload of each pack when it is full. One thread. */
+/**
+ * Collects frames (compressed pieces of a backup) in large objects called packs, and starts the
+ * upload of each pack when it is full. Used by one thread.
+ */
 final class PackWriter {
     private final VolumeStore store;
     private final String prefix;

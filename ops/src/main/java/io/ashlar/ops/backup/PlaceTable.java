@@ -7,8 +7,9 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Encodes the chunk locations of one {@code Leaf} as a numbered table, so that each location and
- * each pack name is stored only once.
+ * Keeps an encoded block map ({@code Leaf}) small. Many blocks are in the same compressed chunk,
+ * and many chunks are in the same pack object. This class lists the chunks' locations in a numbered
+ * table, so that each location and each pack name is stored only once.
  */
 final class PlaceTable {
 

@@ -10,8 +10,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Deletes backups of one volume, and then the packs that no remaining backup refers to. Used by one
- * thread.
+ * Deletes backups of one volume, and then the packs (data objects) that no remaining backup refers
+ * to. Used by one thread.
  */
 final class Pruning {
     private final VolumeStore store;

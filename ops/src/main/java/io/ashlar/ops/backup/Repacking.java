@@ -12,9 +12,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Compacts packs in which more than half of the bytes are dead, meaning that no backup refers to
- * them. It copies the live blocks to new packs, and rewrites the block maps that refer to them. The
- * caller then replaces the backups' roots. One thread calls it; reads run concurrently.
+ * Frees space in a backup store by compacting the packs (data objects) in which more than half of
+ * the bytes are no longer used by any backup. It copies the live blocks to new packs, and rewrites
+ * the block maps that refer to them. The caller then points the backups at the new maps, by
+ * replacing their root objects. One thread calls it; reads run concurrently.
  */
 final class Repacking {
     private static final int IN_FLIGHT = 32;

@@ -14,8 +14,8 @@ import java.util.TreeMap;
 /**
  * Repairs the damaged backups of a volume with data from a new, intact backup. If a lost block has
  * not changed since the damaged backup was made, the new backup has the same content, so the
- * damaged backup's map is pointed at that copy. Lost blocks that have changed since cannot be
- * recovered. Used by one thread.
+ * damaged backup's map is pointed at that copy. A lost block cannot be recovered if it has been
+ * overwritten on the volume in the meantime. Used by one thread.
  */
 final class Repair {
     private final VolumeStore store;

@@ -7,11 +7,14 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Safely overwrites the roots of existing backups so that they point to new block maps. This is the
- * only write that could break a complete backup: if this command lost its lock, another command's
- * pruning could delete the new packs before the root is written. To prevent that, each new root is
- * first stored under a separate name, as a pending root. Pruning keeps the packs of a pending root
- * for as long as its backup exists.
+ * Points existing backups at new block maps, after a repair or a compaction. It does so by
+ * overwriting each backup's root, the object that describes the backup.
+ *
+ * <p>This is the only write that could break a complete backup. If this command lost its lock,
+ * another command could prune the newly uploaded data as unreferenced, and the new root would then
+ * point to deleted data. To prevent that, a copy of each new root is first stored under a separate
+ * name. Pruning keeps the data that such a copy (a pending root) refers to, for as long as the
+ * backup exists.
  */
 final class RootReplacement {
     private RootReplacement() {}

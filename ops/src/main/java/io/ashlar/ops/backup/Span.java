@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
-/** Consecutive blocks of one part of a volume, counted from the start of the part. */
+/**
+ * A range of consecutive blocks within one 128 MiB part of a volume. Block numbers are relative to
+ * the start of that part.
+ */
 record Span(int first, int count) {
     /** The runs of set bits, in order. */
     static List<Span> of(BitSet blocks) {

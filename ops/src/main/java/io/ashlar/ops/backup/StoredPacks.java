@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * A listing of one volume's packs in a backup store, with their sizes and which of them are known
- * to be damaged.
+ * A listing of one volume's packs (data objects) in a backup store. It has their sizes, and records
+ * which of them are known to be damaged.
  */
 final class StoredPacks {
     /**

@@ -13,10 +13,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Saves and reads exports of clusters' mapping tables in a backup store. Each export is an object
- * named {@code _tables/CLUSTER-KEY-NUMBER}; {@code _tables} is not a valid volume name, so it
- * cannot clash with one. The newest five exports are kept for each combination of cluster and
- * encryption key.
+ * Saves copies of a cluster's metadata (exports of its mapping tables) in a backup store, and reads
+ * them back. Each export is an object named {@code _tables/CLUSTER-KEY-NUMBER}; {@code _tables} is
+ * not a valid volume name, so it cannot clash with one. The newest five exports are kept for each
+ * combination of cluster and encryption key.
  */
 final class TableExports {
     private static final String DIRECTORY = "_tables/";

@@ -20,10 +20,11 @@ import java.util.concurrent.locks.LockSupport;
  * lists all lock objects. If two commands do that concurrently, at least one of them sees the
  * other's object and backs off.
  *
- * <p>If a lock has expired, or its {@link LockOwner} was replaced, another command takes it over by
- * deleting its object. The old holder may still be running, but it never writes that object again.
- * A successful {@link #check} therefore proves that no other command has held the lock since it was
- * taken. Safety depends only on this check; clocks decide only how long a command waits.
+ * <p>Another command takes the lock over by deleting the holder's lock object. It does so if the
+ * lock has expired, or if the holder ({@link LockOwner}) has exited or its job was reassigned. The
+ * old holder may still be running, but it never writes that object again. If {@link #check} finds
+ * that the object still exists, that therefore proves that no other command has held the lock since
+ * it was taken. Safety depends only on this check; clocks decide only how long a command waits.
  *
  * <p>The holder shows that it is alive by periodically rewriting the heartbeat object, {@code
  * VOLUME/lock}. Earlier releases use that object as their lock, so they are locked out, too. The

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 
 /**
  * Gives one command access to the objects of one volume in a backup store. It builds the objects'
- * names, reads and decodes frames from packs, and remembers the packs that it could not read.
- * Thread-safe.
+ * names, reads and decodes the compressed pieces (frames) of its data objects (packs), and
+ * remembers the packs that it could not read. Thread-safe.
  */
 final class VolumeStore {
     /**

@@ -8,8 +8,9 @@ import java.util.Set;
 import picocli.CommandLine.Option;
 
 /**
- * The options of {@code ashlar metadata rebuild} with which an operator decides the cases that the
- * devices' contents leave uncertain.
+ * The options with which an operator answers the questions of {@code ashlar metadata rebuild}:
+ * whether any devices are missing, and whether to recover or leave out each volume that may be
+ * incomplete.
  */
 final class RebuildOptions {
 

@@ -32,8 +32,8 @@ import picocli.CommandLine.Command;
 /**
  * {@code ashlar train}: exercises a temporary cluster so that the JVM records the loaded and linked
  * classes in an ahead-of-time (AOT) cache (JEP 514). With the cache, a metadata peer starts in half
- * the time. A server's first takeover of a volume also stalls clients for less time, because it
- * loads no classes from jars.
+ * the time. The first time that a server takes over a volume from another server, clients also wait
+ * less, because the server need not load classes from jars.
  */
 @Command(
         name = "train",

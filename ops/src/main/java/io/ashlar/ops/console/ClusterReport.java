@@ -7,8 +7,8 @@ import io.ashlar.ops.report.StatusReport;
 import io.ashlar.ops.report.TopReport;
 
 /**
- * The cluster data that the page shows, apart from the volume list. Each component is the JSON
- * output of the corresponding command.
+ * The cluster data that the web console shows, apart from the volume list. Each field has the same
+ * content as the JSON output of the corresponding {@code ashlar} command.
  */
 record ClusterReport(
         StatusReport status,

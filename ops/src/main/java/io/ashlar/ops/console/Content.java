@@ -8,7 +8,7 @@ import java.io.UncheckedIOException;
 import java.util.zip.CRC32C;
 import java.util.zip.GZIPOutputStream;
 
-/** A response body, compressed once for all requests. */
+/** An HTTP response body that is compressed once and then reused for all requests. */
 final class Content {
 
     private final String type;

@@ -11,8 +11,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Checks that a disk is blank before it is formatted. It is not enough that {@code blkid} finds no
- * signature: it also finds none on an unreadable disk, or on a raw disk that holds a database.
+ * Checks that a disk is blank before it is formatted. Asking {@code blkid} for a file system
+ * signature is not enough, because {@code blkid} also finds no signature on an unreadable disk, or
+ * on a raw disk that holds a database.
  */
 final class BlankCheck {
 

@@ -14,8 +14,8 @@ import java.util.Map;
 
 /**
  * Implements the CSI Controller calls that grant and revoke a node's access to a volume. A publish
- * call returns only once a storage server accepts the node's new export name. By then, any node
- * that has lost its access is fenced.
+ * call gives the node an NBD export name to connect to, and returns only once a storage server
+ * accepts that name. By then, any node whose access was revoked is fenced and can no longer write.
  */
 final class Publishing {
 

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Validation that is common to all requests. */
+/** Validation that is common to all CSI requests. */
 final class Requests {
 
     /** The supported file systems. */

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
  * servers. Any server can serve any volume, so a volume's topology stays valid when its mirrors
  * move.
  *
- * @param enabled whether topology is reported to Kubernetes; if so, Kubernetes provisions nothing
- *     until nodes have reported their zones
+ * @param enabled whether topology is reported to Kubernetes; if it is, Kubernetes provisions
+ *     nothing until nodes have reported their zones
  */
 record Zones(Cluster cluster, boolean enabled) {
 

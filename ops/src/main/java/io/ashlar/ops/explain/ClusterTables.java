@@ -23,7 +23,7 @@ import java.util.OptionalLong;
 /**
  * The state of servers and devices that a diagnosis is based on.
  *
- * @param usage the number of mirrors and the bytes placed on each device
+ * @param usage for each device, the number of mirrors that are assigned to it and their total size
  * @param problems problems that the metadata leader has observed but that are not stored in the
  *     mapping tables
  * @param reports the latest heartbeat reports of live servers

@@ -6,7 +6,7 @@ import io.ashlar.metadata.model.NewsRow;
 import java.util.List;
 import java.util.Optional;
 
-/** Recent cluster events ({@code news}), used to find out when a problem began. */
+/** A list of recent cluster events, used to find out when a problem began. */
 public record History(List<NewsRow> news) {
 
     /** A history without events. */

@@ -7,8 +7,8 @@ import java.util.stream.Collectors;
  * The result of checking that the mapping tables are consistent and match the devices.
  *
  * @param volumes the number of volumes in the tables
- * @param devicesCompared the number of devices for which a description was given and compared, out
- *     of {@code devices}
+ * @param devicesCompared the number of devices that were compared with the tables; a device is
+ *     compared only if its description (from {@code ashlar device describe}) was given
  * @param mirrorsCompared the number of mirrors compared
  * @param findings the mismatches
  */

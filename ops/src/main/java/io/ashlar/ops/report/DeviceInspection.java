@@ -11,7 +11,8 @@ import java.util.List;
  * @param clean whether it was closed cleanly
  * @param failed whether a write or sync had failed
  * @param bootId the machine's boot id when the device was last opened
- * @param nextRecord the number that follows the last complete log record
+ * @param nextRecord the number that the next log record would get: one more than that of the last
+ *     complete record
  * @param syncedThrough the highest record number that is known to have been synced
  * @param mirrors its mirrors, ordered by id
  */

@@ -6,8 +6,8 @@ import java.util.List;
 /**
  * The confirmation of a command that has no other output.
  *
- * @param done the action, for example {@code deleted}
- * @param name the object of the action
+ * @param done what the command did, for example {@code deleted}
+ * @param name the name of the volume, server or other object that the command acted on
  * @param problems problems that keep the action from taking effect
  */
 public record DoneReport(String done, String name, List<Warning> problems) implements Report {

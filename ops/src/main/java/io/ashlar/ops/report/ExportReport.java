@@ -10,15 +10,17 @@ import java.util.List;
  * @param size the size of the image in bytes
  * @param mirrors the ids of the exported mirrors
  * @param missingExtents the indexes of extents that have no mirror on this device
- * @param behind whether, according to the device, other mirrors may hold newer acknowledged writes
+ * @param behind whether an exported mirror was out of sync when the device was last used, so that
+ *     other mirrors may hold newer acknowledged writes
  * @param badBlocks the damaged blocks, which were skipped; the image has zeros or its earlier
  *     content there
- * @param missingOrigins the parent snapshots of a clone that are on none of the given devices; the
- *     blocks inherited from them were skipped
+ * @param missingOrigins if the volume is a clone, its parent snapshots that were not found on the
+ *     given devices; the blocks that it inherits from them were skipped
  * @param originUnknown whether inherited blocks may be missing: the device does not record whether
  *     the volume is a clone, and its unwritten blocks were exported as zeros
- * @param originUnverified whether inherited blocks may be out of date: the clone's label does not
- *     record at which write position the parent snapshot was taken
+ * @param originUnverified whether inherited blocks may be out of date. The device does not record
+ *     which write was the last one in the parent snapshot, so the blocks may come from an earlier,
+ *     failed attempt to take that snapshot.
  */
 public record ExportReport(
         String image,

@@ -1,8 +1,9 @@
 package io.ashlar.ops.report;
 
 /**
- * The output of {@code ashlar snapshot mark}. A mark is a token that records a snapshot's position,
- * so that the changes since the snapshot can be listed even after it is deleted.
+ * The output of {@code ashlar snapshot mark}. A mark is a token that identifies the last writes
+ * that a snapshot includes, so that the changes since the snapshot can be listed even after it is
+ * deleted.
  *
  * @param mark the token, which {@code ashlar snapshot diff} accepts in place of the snapshot
  */

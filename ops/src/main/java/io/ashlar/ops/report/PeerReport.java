@@ -5,7 +5,8 @@ package io.ashlar.ops.report;
  *
  * @param peer the peer, as {@code id@host:port}
  * @param reachable whether it answers the machine that runs the command
- * @param role one of leader, follower, new (not voting yet), busy, silent, refusing and unreachable
+ * @param role one of leader, follower, new (not voting yet), busy (has not answered yet), silent
+ *     (accepts connections, but is frozen), refusing (the TLS handshake fails) and unreachable
  * @param caughtUp whether it has all log entries that the group had committed just before the peer
  *     was queried
  * @param entriesBehind the number of committed log entries that it lacks

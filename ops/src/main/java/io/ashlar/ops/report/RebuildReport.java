@@ -6,7 +6,8 @@ import java.util.stream.Collectors;
 /**
  * The result of rebuilding the mapping tables from device descriptions.
  *
- * @param devicesOpen whether the operator has yet to state whether any devices are missing
+ * @param devicesOpen true until the operator has answered the question whether any devices are
+ *     missing
  * @param volumes the number of recoverable volumes
  * @param mirrors the number of mirrors of the recoverable volumes
  * @param questions the volumes that need the operator's decision

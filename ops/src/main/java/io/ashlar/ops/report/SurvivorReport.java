@@ -1,8 +1,9 @@
 package io.ashlar.ops.report;
 
 /**
- * The output of {@code ashlar metadata override}: the state of a stopped metadata peer that is to
- * continue as a group of one after the other peers are lost.
+ * The state of a stopped metadata peer, as {@code ashlar metadata override} prints it. After a
+ * majority of the peers is lost, that command makes one surviving peer the only member of the
+ * group.
  *
  * @param term the term of its last log entry; the surviving peer with the highest term is the most
  *     up to date

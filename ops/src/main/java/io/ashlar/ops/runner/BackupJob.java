@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Performs one run of a scheduled backup job: it backs up each of the job's volumes, stores an
- * export of the mapping tables, and prunes old backups. One thread calls {@link #run}; any thread
- * may cancel the run or read its progress.
+ * Performs one run of a scheduled backup job: it backs up each of the job's volumes, stores a copy
+ * of the cluster's metadata (the mapping tables), and prunes old backups. One thread calls {@link
+ * #run}; any thread may cancel the run or read its progress.
  */
 final class BackupJob {
     private static final Logger LOG = LoggerFactory.getLogger(BackupJob.class);

@@ -2,7 +2,7 @@ package io.ashlar.ops.runner;
 
 import io.ashlar.common.metrics.Meaning;
 
-/** The current values of a runner's status metrics. */
+/** The current values of the status metrics of a runner, the daemon that runs scheduled backups. */
 record RunnerReading(
         @Meaning("Whether it has a session with the metadata group.") boolean registered,
         @Meaning("Whether it is running a job.") boolean busy,

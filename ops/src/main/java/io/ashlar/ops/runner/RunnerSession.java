@@ -12,11 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state machine of a runner's session with the metadata group. Each step sends a heartbeat and
- * acts on the answer: it registers the runner, starts the assigned run, reports a run's outcome, or
- * cancels a run that is no longer assigned. Requests are sent one at a time, and if one fails, the
- * next step sends it again if it is still needed. One thread calls {@code step}; any thread may
- * read the metrics.
+ * The state machine for the session between a runner (the daemon that runs scheduled backups) and
+ * the metadata group. Each step sends a heartbeat and acts on the answer: it registers the runner,
+ * starts the assigned run, reports a run's outcome, or cancels a run that is no longer assigned.
+ * Requests are sent one at a time, and if one fails, the next step sends it again if it is still
+ * needed. One thread calls {@code step}; any thread may read the metrics.
  */
 final class RunnerSession {
     private static final Logger LOG = LoggerFactory.getLogger(RunnerSession.class);

@@ -6,8 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Decides which runs store an export of the mapping tables. An export describes the whole cluster,
- * so when several jobs share a store, only one of them needs to write it. Thread-safe.
+ * Decides whether a run of a scheduled backup also stores an export of the cluster's metadata (the
+ * mapping tables). An export describes the whole cluster, so when several jobs share a store, only
+ * one of them needs to write it. Thread-safe.
  */
 final class TableExports {
     private static final Duration LONGEST_INTERVAL = Duration.ofMinutes(15);

@@ -23,9 +23,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Compares the mapping tables with the contents of devices, for {@code ashlar metadata check}. It
- * reports the mismatches that a running server could not resolve, and those that a server would
- * resolve by deleting data. Does no I/O.
+ * Compares the mapping tables with the contents of devices, for {@code ashlar metadata check}. A
+ * running server corrects some mismatches by itself. This class reports those that a server could
+ * not correct, and those that it would correct by deleting data. Does no I/O.
  */
 public final class Agreement {
 

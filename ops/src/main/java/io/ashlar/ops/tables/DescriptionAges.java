@@ -9,8 +9,8 @@ import java.util.Map;
 
 /**
  * Finds server descriptions (the output of {@code ashlar device describe}) that are at least a day
- * older than the newest one. If such a server kept running after it was described, its description
- * lacks the later writes, and its age is the only sign of that.
+ * older than the newest one. Such a description may be outdated: if the server ran again
+ * afterwards, the description lacks the later writes. Only its age can reveal that.
  *
  * @param daysBefore for each server name, the number of days by which its description predates the
  *     newest

@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Restores the links from clones, and from snapshots of clones, to their parent snapshots (origins)
- * while the mapping tables are rebuilt from devices.
+ * Links each clone to its parent snapshot (its origin) again while the mapping tables are rebuilt
+ * from devices. It does the same for snapshots of clones, which inherit blocks from a parent too.
  */
 final class FoundOrigins {
 

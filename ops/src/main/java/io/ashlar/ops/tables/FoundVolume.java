@@ -19,13 +19,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A volume as reconstructed from the labels that its mirrors store on their devices.
+ * A volume as reconstructed from its mirrors, each of which stores a description of the volume on
+ * its device.
  *
  * @param bytes the volume's size
  * @param extentBytes the size of each extent except the last
  * @param extents its extents, in order
- * @param key its encryption key, in the wrapped form that the mirrors recorded when a coordinator
- *     last took the volume over
+ * @param key its encryption key, wrapped by a master key; the mirrors recorded this copy when the
+ *     volume last got a new coordinator
  * @param flaws the reasons why it cannot be reconstructed; empty if it can
  */
 record FoundVolume(

@@ -14,22 +14,25 @@ import java.util.stream.Collectors;
 /**
  * Reconstructs an extent's in-sync set from the state stored on its mirrors.
  *
- * <p>A mirror records the in-sync set only when a coordinator activates the extent in a new epoch,
- * so later changes to the set are not on the devices. They can be inferred from the mirrors' write
- * positions. Every mirror that was in sync at the end has accepted the last activated epoch.
- * Mirrors apply changes in order and without gaps, so a mirror has all the changes of any mirror
- * that is behind it. The mirror that is furthest ahead therefore has every acknowledged write,
- * provided that it has no unfinished resync and that no missing mirror could be further ahead.
+ * <p>A mirror records the in-sync set only when a coordinator starts to serve the extent in a new
+ * epoch. Later changes to the set are not on the devices, so this class infers them from the last
+ * write that each mirror has.
+ *
+ * <p>It considers only the mirrors that have accepted the last such epoch, because no other mirror
+ * can have been in sync at the end. Mirrors apply writes in order and without gaps, so the mirror
+ * with the latest write also has all earlier ones. That mirror has every acknowledged write, unless
+ * it has an unfinished resync, or a mirror that was not found has later writes.
  *
  * @param inSync the mirrors that have every acknowledged write; if that is uncertain, the most
  *     complete mirrors found
  * @param setVersion a version of the in-sync set that is higher than every version that the mirrors
  *     have recorded
- * @param history the epoch history, chosen so that a resync copies every block in which the other
- *     mirrors may differ
- * @param before the in-sync set that was recorded at the last activation
- * @param unsure whether writes may be lost because a mirror outside {@code inSync} may have lost
- *     unflushed writes in a power cut, and may have had the only copy of them
+ * @param history the list of the extent's epochs, each with its first sequence number. A resync
+ *     uses it to decide what to copy, so it is chosen to cover every block in which the other
+ *     mirrors may differ.
+ * @param before the in-sync set that was recorded when the last epoch started
+ * @param unsure whether a mirror outside {@code inSync} may have lost unflushed writes in a power
+ *     cut. It may have had the only copy of those writes.
  * @param doubts the reasons why {@code inSync} may lack acknowledged writes; empty if there are
  *     none
  */

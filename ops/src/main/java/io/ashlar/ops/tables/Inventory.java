@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * All mirrors in a set of server descriptions, with their locations.
+ * All mirrors that {@code ashlar device describe} found on a set of servers, with their locations.
  *
  * @param cluster the cluster that they belong to
  * @param volumes the mirrors by volume id

@@ -14,7 +14,8 @@ import java.util.UUID;
  * @param format the format version
  * @param atMillis when it was written, in ms since 1970
  * @param server the server's name
- * @param identity the UUID that is bound to that name
+ * @param identity the server's UUID, which distinguishes it from any other server that has had the
+ *     same name
  * @param cluster the server's cluster
  */
 public record ServerWords(

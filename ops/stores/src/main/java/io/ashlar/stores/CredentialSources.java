@@ -28,9 +28,10 @@ import software.amazon.awssdk.services.sts.model.AssumeRoleRequest;
  * is reported. There is no fallback to the next source, because requests would then run under a
  * different identity.
  *
- * <p>This class assumes IAM roles itself. The SDK's profile provider is not used for roles, because
- * its STS client ignores the CA bundle and queries the instance metadata service for its region.
- * The SDK's providers renew expiring credentials.
+ * <p>If a profile names an IAM role, this class sets up the STS AssumeRole call itself. It does not
+ * leave that to the SDK's profile provider, whose STS client ignores the CA bundle and queries the
+ * instance metadata service for its region. Expiring credentials are still renewed by the SDK's
+ * providers.
  */
 record CredentialSources(AwsSettings settings, Region region, SdkHttpClient http) {
 

@@ -21,8 +21,8 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * Classifies the exception of a failed S3 request. The result has an error code, a message that
- * names the cause and the setting to change, and whether to retry.
+ * Classifies the exception of a failed S3 request. The result has an error code and a message, and
+ * says whether to retry. The message names the cause and the setting to change.
  *
  * <p>The codes {@code NOT_FOUND}, {@code CORRUPT} and {@code IO} make the caller treat an object as
  * lost. They are therefore used only if the response to a read shows that the object is missing,

@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Completes the exported image of a clone with the blocks that the clone inherits from its parent
- * snapshot. It follows the chain of parent snapshots, and reads them from the given offline
- * devices.
+ * Adds to the exported image of a clone the blocks that the clone has not written itself, and so
+ * inherits from its parent snapshot. The parent may inherit blocks too, so this class follows the
+ * whole chain of parents. It reads them directly from the given devices, which no server has open.
  */
 final class InheritedExport {
 

@@ -7,9 +7,9 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Prints the progress of one copy. On a terminal it redraws one line four times a second.
- * Elsewhere, as in a log file, it prints a new line every 30 s and one on completion. Not
- * thread-safe.
+ * Prints the progress of one data transfer, such as a backup or a restore. On a terminal it redraws
+ * one line four times a second. Elsewhere, as in a log file, it prints a new line every 30 s and
+ * one on completion. Not thread-safe.
  */
 public final class CopyProgress implements Progress {
 

@@ -33,12 +33,12 @@ import java.util.UUID;
 
 /**
  * A registry of this user's running {@code ashlar dev} clusters. A command that is given no
- * metadata group uses it to find one.
+ * metadata addresses looks here for a cluster to connect to.
  *
- * <p>Each {@code ashlar dev} process writes one file and keeps it locked. An entry counts only
- * while it is locked, so it becomes invalid however the process ends. The file holds the group's
- * loopback addresses, and identifies the machine and network namespace in which they are valid,
- * because several machines or containers may share a home directory.
+ * <p>Each {@code ashlar dev} process writes one file and keeps it locked. A file that is not locked
+ * is ignored, so an entry becomes invalid as soon as its process ends, even in a crash. The file
+ * holds the group's loopback addresses, and identifies the machine and network namespace in which
+ * they are valid, because several machines or containers may share a home directory.
  */
 public final class DevClusters {
 

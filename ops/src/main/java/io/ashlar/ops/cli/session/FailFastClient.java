@@ -10,8 +10,8 @@ import io.ashlar.metadata.raft.PeerSurvey;
 
 /**
  * A metadata client that fails a request as soon as a probe of the peers shows that the group
- * cannot answer, instead of waiting for the timeout. If the request is a command, the error message
- * says whether the group may still apply it later.
+ * cannot answer, instead of waiting for the timeout. If the request would change the metadata, the
+ * error message says whether the group may still apply the change later.
  */
 final class FailFastClient implements MetadataClient {
 

@@ -3,9 +3,9 @@ package io.ashlar.ops.cli.session;
 import io.ashlar.metadata.raft.PeerSurvey;
 
 /**
- * Lets the requests of one metadata client share a probe of the peers' states, so that at most one
- * probe is in flight. A finished probe is never reused, because in a long-running daemon its result
- * could be months old. Thread-safe.
+ * Asks the metadata peers for their states, to find out why a request is slow. Concurrent requests
+ * of one metadata client share such a probe, so that at most one is in flight. A finished probe is
+ * never reused, because in a long-running daemon its result could be months old. Thread-safe.
  */
 final class PeerProbes {
 
