@@ -65,7 +65,7 @@ public final class TableFiles {
         if (!unchanged) {
             throw new StorageException(
                     ErrorCode.INVALID,
-                    "%s records which mirrors were in sync when it was written. If no server has run since, add --unchanged; otherwise rebuild the tables from the devices with 'ashlar metadata rebuild'"
+                    "%s was not imported, because its list of in-sync mirrors may be out of date. If no server has run since, add --unchanged; otherwise rebuild the tables from the devices with 'ashlar metadata rebuild'"
                             .formatted(file));
         }
         FirstPeer.make(peer, Instant.now(), to -> TableText.read(file, to));

@@ -89,9 +89,9 @@ public record ExportReport(
         }
         if (originUnverified) {
             text.append(
-                    "the clone was labelled during an upgrade, without the position of its origin's"
-                            + " snapshot: the inherited blocks may come from an abandoned attempt at"
-                            + " that snapshot\n");
+                    "the clone was recorded during an upgrade, without the exact version of its"
+                            + " parent snapshot: the inherited blocks may come from an earlier version"
+                            + " that the cluster never completed\n");
         }
         if (behind) {
             text.append(

@@ -4,8 +4,8 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Answer;
 
 /**
- * The exception that rejects a command during its validation. It never reaches a client as an
- * exception: the catalog always converts it to an answer.
+ * The exception that rejects a command during its validation. The catalog catches it, and sends the
+ * client an error reply with its code and message.
  */
 public final class Refusal extends RuntimeException {
 
