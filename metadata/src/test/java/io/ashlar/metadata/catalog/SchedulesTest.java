@@ -336,6 +336,8 @@ class SchedulesTest {
         assertTrue(tooMany.message().contains("can keep 48"), tooMany.message());
         Answer.Rejected twice = refused(schedule("data,log", HOUR, 1));
         assertEquals(ErrorCode.ALREADY_EXISTS, twice.code());
-        assertTrue(twice.message().contains("'data' has a schedule of 1h"), twice.message());
+        assertTrue(
+                twice.message().contains("'data' already has a schedule with the period 1h"),
+                twice.message());
     }
 }

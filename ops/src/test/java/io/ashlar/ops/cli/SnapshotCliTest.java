@@ -267,7 +267,7 @@ class SnapshotCliTest implements MetadataClient {
         assertEquals(5400, schedules.get(0).get("every").asLong());
 
         assertEquals(1, run("snapshot", "unschedule", "log"));
-        assertTrue(err.contains("no schedule has exactly log"), err);
+        assertTrue(err.contains("no schedule covers exactly the volumes log"), err);
         assertEquals(0, run("snapshot", "unschedule", "log,data"), () -> err);
         assertEquals("unscheduled log,data\n", out);
         assertEquals(1, run("snapshot", "unschedule", "data", "--every", "1h"));
