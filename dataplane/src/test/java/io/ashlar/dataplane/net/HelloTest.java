@@ -145,9 +145,7 @@ class HelloTest {
     }
 
     private static byte[] refusal() {
-        return Frames.of(
-                new Refusal(ErrorCode.UNAVAILABLE, "did not send its hello in time"),
-                FrameType.HELLO);
+        return Frames.of(new Refusal(ErrorCode.UNAVAILABLE, "no hello in time"), FrameType.HELLO);
     }
 
     @Test
