@@ -103,6 +103,8 @@ class RunnerSessionTest {
 
         @Override
         public OptionalLong newestMillis(VolumeRow volume) {
+            Objects.requireNonNullElse(during.remove("list " + volume.name()), (Runnable) () -> {})
+                    .run();
             return Stream.ofNullable(stored.get(volume.name())).mapToLong(Long::longValue).max();
         }
 
@@ -227,6 +229,17 @@ class RunnerSessionTest {
         assertEquals(
                 List.of("save data", "save log", "save log", "save log", "save data"),
                 calls.stream().filter(call -> call.startsWith("save")).toList());
+    }
+
+    @Test
+    void aRetryThatCannotListTheStoreFailsAndPrunesNothing() throws Exception {
+        schedule(THREE, "data");
+        for (String call : List.of("save data", "list data")) {
+            failAt(call);
+            startRun();
+            assertEquals("the store is full", finishRun().failure());
+        }
+        assertEquals(List.of("save data", "close", "close"), calls);
     }
 
     @Test
