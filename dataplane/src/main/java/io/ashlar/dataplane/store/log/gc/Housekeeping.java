@@ -201,7 +201,7 @@ public final class Housekeeping {
      * Returns whether an early checkpoint would free a segment at little cost. Reusing a segment
      * soon pays off, because its file pages are still in the page cache, and overwriting them costs
      * a third as much as allocating new ones. Block map pages that are stored in the segment do not
-     * keep it in use for long: they describe nearby blocks, and are stored anew when those blocks
+     * keep it in use for long: they describe nearby blocks, and are stored again when those blocks
      * are overwritten.
      */
     private boolean recycles() {
