@@ -40,7 +40,12 @@ final class DirectWritesTest {
     }
 
     private long directBytesOfLargeWrites(boolean enabled) throws Exception {
-        try (TestCluster cluster = new TestCluster(directory, usual -> with(usual, enabled));
+        try (TestCluster cluster =
+                        new TestCluster(
+                                directory,
+                                usual ->
+                                        TestCluster.withSwitches(
+                                                usual, enabled, usual.inlineIo()));
                 Metrics metrics = cluster.metrics("server-3")) {
             metrics.export();
             cluster.createVolume("db", SIZE);
@@ -66,27 +71,5 @@ final class DirectWritesTest {
         } catch (JMException e) {
             throw new AssertionError(e);
         }
-    }
-
-    private static ServerConfig with(ServerConfig usual, boolean directWrites) {
-        return new ServerConfig(
-                usual.server(),
-                usual.zone(),
-                usual.directory(),
-                usual.devices(),
-                usual.metadata(),
-                usual.peer(),
-                usual.nbd(),
-                usual.nbdAlso(),
-                usual.nbdSocket(),
-                usual.shards(),
-                usual.timing(),
-                usual.resyncBytesPerSecond(),
-                usual.scrub(),
-                usual.security(),
-                usual.mapBytes(),
-                usual.advertised(),
-                directWrites,
-                usual.inlineIo());
     }
 }

@@ -23,7 +23,10 @@ final class InlineIoTest {
     @CsvSource({"true, 3", "false, 0"})
     void serversHaveGuardedLoopsOnlyWhenEnabled(boolean enabled, int expected) throws Exception {
         Set<Thread> before = guards();
-        try (TestCluster cluster = new TestCluster(directory, usual -> with(usual, enabled))) {
+        try (TestCluster cluster =
+                new TestCluster(
+                        directory,
+                        usual -> TestCluster.withSwitches(usual, usual.directWrites(), enabled))) {
             cluster.createVolume("db", 1 << 20);
             byte[] data = new byte[4096];
             new Random(1).nextBytes(data);
@@ -41,27 +44,5 @@ final class InlineIoTest {
         Set<Thread> threads = new HashSet<>(Thread.getAllStackTraces().keySet());
         threads.removeIf(thread -> !thread.getName().matches("loop-.*-guard"));
         return threads;
-    }
-
-    private static ServerConfig with(ServerConfig usual, boolean inlineIo) {
-        return new ServerConfig(
-                usual.server(),
-                usual.zone(),
-                usual.directory(),
-                usual.devices(),
-                usual.metadata(),
-                usual.peer(),
-                usual.nbd(),
-                usual.nbdAlso(),
-                usual.nbdSocket(),
-                usual.shards(),
-                usual.timing(),
-                usual.resyncBytesPerSecond(),
-                usual.scrub(),
-                usual.security(),
-                usual.mapBytes(),
-                usual.advertised(),
-                usual.directWrites(),
-                inlineIo);
     }
 }

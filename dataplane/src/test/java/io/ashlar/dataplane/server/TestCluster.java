@@ -283,4 +283,27 @@ final class TestCluster implements AutoCloseable {
     public void close() {
         Closing.all(parts);
     }
+
+    /** Returns the same configuration with direct writes and inline I/O switched as given. */
+    static ServerConfig withSwitches(ServerConfig usual, boolean directWrites, boolean inlineIo) {
+        return new ServerConfig(
+                usual.server(),
+                usual.zone(),
+                usual.directory(),
+                usual.devices(),
+                usual.metadata(),
+                usual.peer(),
+                usual.nbd(),
+                usual.nbdAlso(),
+                usual.nbdSocket(),
+                usual.shards(),
+                usual.timing(),
+                usual.resyncBytesPerSecond(),
+                usual.scrub(),
+                usual.security(),
+                usual.mapBytes(),
+                usual.advertised(),
+                directWrites,
+                inlineIo);
+    }
 }

@@ -15,7 +15,6 @@ import io.ashlar.metadata.codec.Ask;
 import io.ashlar.metadata.codec.BatchCodec;
 import io.ashlar.metadata.codec.QueryCodec;
 import io.ashlar.metadata.codec.Reply;
-import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.raft.client.CallDeadline;
 import io.ashlar.metadata.raft.client.FailoverClientRpc;
 import io.ashlar.metadata.raft.client.HeartbeatSender;
@@ -194,18 +193,6 @@ public final class RaftMetadataClient implements MetadataClient {
         }
         return heartbeats.send(heartbeat).orElseGet(() -> findLeaderWith(heartbeat));
     }
-
-    /** Returns zero: this client has no idle mode, so the server sends every heartbeat itself. */
-    @Override
-    @SuppressWarnings("deprecation")
-    public Duration rest(Holder process, Runnable wake) {
-        return Duration.ZERO;
-    }
-
-    /** Does nothing: this client never repeats a heartbeat. */
-    @Override
-    @SuppressWarnings("deprecation")
-    public void endRest() {}
 
     private Answer findLeaderWith(Query.Heartbeat heartbeat) {
         Answer answer = call(heartbeat);

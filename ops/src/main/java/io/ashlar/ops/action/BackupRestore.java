@@ -93,7 +93,7 @@ public final class BackupRestore {
         Query named = new Query.ListVolumes(false, VolumeSelection.named(name));
         return cluster.ask(named, Answer.Volumes.class).volumes().stream()
                         .anyMatch(volume -> volume.name().equals(name))
-                ? Optional.of(cluster.ask(new Query.ShowVolume(name), Answer.Volume.class).view())
+                ? Optional.of(cluster.volume(name))
                 : Optional.empty();
     }
 

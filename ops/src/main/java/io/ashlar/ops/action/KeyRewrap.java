@@ -8,7 +8,6 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import java.util.ArrayList;
@@ -62,9 +61,7 @@ public final class KeyRewrap {
 
     /** Lists the volumes whose keys are not wrapped by the current master key. */
     private List<VolumeRow> withOldMasterKey() {
-        VolumePages pages =
-                new VolumePages(query -> Answers.expect(metadata.ask(query), Answer.Volumes.class));
-        return pages.all(false).volumes().stream()
+        return Answers.volumePages(metadata).all(false).volumes().stream()
                 .filter(row ->
                         row.policy()
                                 .key()

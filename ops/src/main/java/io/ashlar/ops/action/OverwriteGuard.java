@@ -130,7 +130,7 @@ public final class OverwriteGuard {
     }
 
     private VolumeView view() {
-        return cluster.ask(new Query.ShowVolume(volume), Answer.Volume.class).view();
+        return cluster.volume(volume);
     }
 
     /** Returns the exception for a command that failed after overwriting part of the volume. */

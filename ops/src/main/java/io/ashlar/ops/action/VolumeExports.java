@@ -44,8 +44,6 @@ public final class VolumeExports {
         Optional<SnapshotName> snapshot = SnapshotName.of(name);
         String volume = snapshot.map(SnapshotName::volume).orElse(name);
         VolumeView view = cluster.volume(volume);
-        List<ServerRow> servers =
-                cluster.ask(new Query.ListServers(), Answer.Servers.class).servers();
         SnapshotRow row =
                 snapshot.map(wanted -> taken(view, wanted))
                         .or(() ->
@@ -58,17 +56,14 @@ public final class VolumeExports {
                                         "volume '" + volume + "' has no snapshot"));
         Predicate<VolumeView> same =
                 now -> now.namedSnapshots().stream().anyMatch(other -> other.id().equals(row.id()));
-        return new SnapshotSource(
-                view, row, export(view, servers, volume + "@" + row.name(), same));
+        return new SnapshotSource(view, row, export(view, volume + "@" + row.name(), same));
     }
 
     /** Attaches to a volume, preferably at its coordinator. */
     BulkClient attach(String volume) {
         VolumeView view = cluster.volume(volume);
-        List<ServerRow> servers =
-                cluster.ask(new Query.ListServers(), Answer.Servers.class).servers();
         Predicate<VolumeView> same = now -> now.volume().id().equals(view.volume().id());
-        BulkClient client = BulkClient.attach(export(view, servers, volume, same), List.of());
+        BulkClient client = BulkClient.attach(export(view, volume, same), List.of());
         try {
             // Check for lost writes only after attaching, which may cause the takeover that records
             // them.
@@ -87,17 +82,16 @@ public final class VolumeExports {
     /** Whether any block of a volume is allocated and not known to be zeros. */
     boolean hasData(String volume) {
         VolumeView view = cluster.volume(volume);
-        List<ServerRow> servers =
-                cluster.ask(new Query.ListServers(), Answer.Servers.class).servers();
-        return SnapshotSource.hasData(export(view, servers, volume, _ -> true));
+        return SnapshotSource.hasData(export(view, volume, _ -> true));
     }
 
     /**
      * Describes an export, with a check that it is still the same volume or snapshot. NBD
      * identifies exports by name, and a name can be reused after a deletion.
      */
-    private BulkExport export(
-            VolumeView view, List<ServerRow> servers, String name, Predicate<VolumeView> same) {
+    private BulkExport export(VolumeView view, String name, Predicate<VolumeView> same) {
+        List<ServerRow> servers =
+                cluster.ask(new Query.ListServers(), Answer.Servers.class).servers();
         Query show = new Query.ShowVolume(view.volume().name());
         Runnable confirm =
                 () -> {

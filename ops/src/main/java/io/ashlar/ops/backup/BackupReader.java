@@ -32,11 +32,10 @@ final class BackupReader {
     }
 
     private Backup named(Roots roots, String name) {
-        for (Backups.Unreadable root : roots.unreadable()) {
-            if (root.name().equals(name)) {
-                throw new StorageException(ErrorCode.CORRUPT, root.description());
-            }
-        }
+        roots.damaged(name)
+                .ifPresent(root -> {
+                    throw new StorageException(ErrorCode.CORRUPT, root.description());
+                });
         return roots.named(name)
                 .map(Root::backup)
                 .orElseThrow(() ->

@@ -147,7 +147,12 @@ final class Pruning {
         String name = garbage.unreadable().getFirst();
         String backup = store.volume() + "@" + name;
         return "no space was freed: backup '%s' is damaged (%s), so it is unknown which packs it needs; remove it with 'ashlar backup delete %s'"
-                .formatted(backup, roots.damage(name).orElse("its map cannot be read"), backup);
+                .formatted(
+                        backup,
+                        roots.damaged(name)
+                                .map(Backups.Unreadable::reason)
+                                .orElse("its map cannot be read"),
+                        backup);
     }
 
     /**

@@ -224,16 +224,13 @@ record Roots(
         return readable.stream().filter(root -> root.name().equals(name)).findFirst();
     }
 
-    /** Why a backup's root cannot be read; empty if it can. */
-    Optional<String> damage(String name) {
-        return unreadable.stream()
-                .filter(root -> root.name().equals(name))
-                .map(Backups.Unreadable::reason)
-                .findAny();
+    /** Returns the backup with this name if its root cannot be read. */
+    Optional<Backups.Unreadable> damaged(String name) {
+        return unreadable.stream().filter(root -> root.name().equals(name)).findFirst();
     }
 
     boolean contains(String name) {
-        return named(name).isPresent() || damage(name).isPresent();
+        return named(name).isPresent() || damaged(name).isPresent();
     }
 
     /** The clusters that the backups name. */

@@ -7,6 +7,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.ops.action.Answers;
 import java.time.Duration;
 import java.util.function.Function;
 
@@ -25,23 +26,12 @@ final class RunCalls {
         this.clock = clock;
     }
 
-    /**
-     * Casts an answer to the expected type, or throws a {@link StorageException} if it is a
-     * rejection.
-     */
-    static <A extends Answer> A accept(Answer answer, Class<A> expected) {
-        if (answer instanceof Answer.Rejected(ErrorCode code, String message)) {
-            throw new StorageException(code, message);
-        }
-        return expected.cast(answer);
-    }
-
     <A extends Answer> A ask(Query query, Class<A> expected) {
-        return repeat(group -> accept(group.ask(query), expected));
+        return repeat(group -> Answers.expect(group.ask(query), expected));
     }
 
     void submit(Command command) {
-        repeat(group -> accept(group.submit(command), Answer.Done.class));
+        repeat(group -> Answers.expect(group.submit(command), Answer.Done.class));
     }
 
     /** Repeats a call while the group is unavailable. */

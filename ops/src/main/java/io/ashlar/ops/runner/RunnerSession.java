@@ -6,6 +6,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.JobRow;
+import io.ashlar.ops.action.Answers;
 import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -65,7 +66,7 @@ final class RunnerSession {
     boolean step() {
         Answer answer =
                 context.metadata().ask(new Query.RunnerHeartbeat(id, working().isPresent()));
-        Answer.Jobs told = RunCalls.accept(answer, Answer.Jobs.class);
+        Answer.Jobs told = Answers.expect(answer, Answer.Jobs.class);
         Optional<JobRow> assigned = told.jobs().stream().findFirst();
         Optional<Run> current = run.filter(last -> assigned.filter(last::is).isPresent());
         if (current.isEmpty() && run.map(Run::cancel).orElse(false)) {
@@ -121,7 +122,7 @@ final class RunnerSession {
     }
 
     private void submit(Command command) {
-        RunCalls.accept(context.metadata().submit(command), Answer.Done.class);
+        Answers.expect(context.metadata().submit(command), Answer.Done.class);
     }
 
     /**
