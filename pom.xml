@@ -33,6 +33,8 @@
     <test.heap>2500m</test.heap>
     <!-- Tests are too short to benefit from the optimizing JIT compiler. -->
     <test.jvm.flags>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -XX:+UseSerialGC -Xms384m -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.jvm.flags>
+    <!-- The same holds for the daemons in the short forms of the long tests. -->
+    <test.process.flags>-XX:TieredStopAtLevel=1</test.process.flags>
 
     <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>11.8.1</rocksdb.version>
@@ -464,6 +466,7 @@
             <configuration>
               <compilerArgs combine.self="override">
                 <arg>-Xlint:all,-processing,-serial,-path</arg>
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
               </compilerArgs>
               <annotationProcessorPaths combine.self="override"/>
               <proc>none</proc>

@@ -84,6 +84,7 @@
 
   <properties>
     <ashlar.distribution.skip>true</ashlar.distribution.skip>
+    <ashlar.image.skip>true</ashlar.image.skip>
     <test.processes>4</test.processes>
   </properties>
 
@@ -126,8 +127,8 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Builds the archive and the Debian package. Also creates the AOT cache, because the
-             integration tests start dozens of JVMs. -->
+        <!-- Builds the archive, the Debian package and the container image. Also creates the AOT cache,
+             because the integration tests start dozens of JVMs. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
@@ -143,6 +144,19 @@
                 <exec executable="${project.basedir}/package/build" failonerror="true" osfamily="unix">
                   <arg value="${project.version}"/>
                 </exec>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <id>image</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <skip>${ashlar.image.skip}</skip>
+              <target>
+                <exec executable="${project.basedir}/image/build" failonerror="true"/>
               </target>
             </configuration>
           </execution>
@@ -194,11 +208,62 @@
       </properties>
     </profile>
     <profile>
-      <!-- The long tests install the Debian package. -->
+      <id>image</id>
+      <properties>
+        <!-- The image contains the Debian package. -->
+        <ashlar.distribution.skip>false</ashlar.distribution.skip>
+        <ashlar.image.skip>false</ashlar.image.skip>
+      </properties>
+    </profile>
+    <profile>
+      <id>full</id>
+      <activation>
+        <property>
+          <name>ashlar.full</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <test.process.flags/>
+      </properties>
+    </profile>
+    <profile>
       <id>long</id>
       <properties>
+        <!-- The long tests install the Debian package. -->
         <ashlar.distribution.skip>false</ashlar.distribution.skip>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <!-- Process tests spend much of their time waiting for timeouts, so two run at once.
+                 Those tagged "exclusive" need an otherwise idle machine, and run afterwards. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default</id>
+                <configuration>
+                  <forkCount>2</forkCount>
+                  <excludedGroups>exclusive</excludedGroups>
+                  <environmentVariables>
+                    <ASHLAR_JAVA_OPTS>${test.process.flags}</ASHLAR_JAVA_OPTS>
+                  </environmentVariables>
+                </configuration>
+              </execution>
+              <execution>
+                <id>exclusive</id>
+                <goals>
+                  <goal>integration-test</goal>
+                </goals>
+                <configuration>
+                  <groups>exclusive</groups>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

@@ -12,6 +12,7 @@ tests:
   - {series: 'ashlar_metadata_leader{metadata="m1"}', values: '1x60'}
   - {series: 'ashlar_cluster_volumes_unavailable', values: '0x60'}
   - {series: 'ashlar_cluster_volumes_degraded', values: '0x60'}
+  - {series: 'ashlar_cluster_volumes_below_min_copies', values: '0x60'}
   - {series: 'ashlar_server_alive{server="s1"}', values: '1x60'}
   - {series: 'ashlar_cluster_backup_schedules', values: '0x60'}
   - {series: 'ashlar_cluster_runners_alive', values: '0x60'}
@@ -24,6 +25,7 @@ tests:
   - {series: 'ashlar_device_free_bytes{instance="a:1", device="/d"}', values: '5000000x60'}
   - {series: 'ashlar_device_capacity_bytes{instance="a:1", device="/d"}', values: '9000000x60'}
   - {series: 'ashlar_device_failed{instance="a:1", device="/d"}', values: '0x60'}
+  - {series: 'ashlar_device_slow{instance="a:1", device="/d"}', values: '0x60'}
   - {series: 'ashlar_device_silent_seconds{instance="a:1", device="/d"}', values: '0x60'}
   - {series: 'ashlar_device_scrub_bad_blocks_total{instance="a:1", device="/d"}', values: '1x60'}
   - {series: 'ashlar_coordinator_blocks_repaired_total{instance="a:1"}', values: '1x60'}
@@ -43,6 +45,16 @@ tests:
     eval_time: 10m
     exp_samples: [{labels: '{alertname="AshlarPeerUnreachable", peer="s2"}', value: 1}]
 
+- name: a server reaches its connection limit
+  interval: 15s
+  input_series:
+  - {series: 'ashlar_net_links_over_limit_total{instance="a:1"}', values: '0x20 5x40'}
+  - {series: 'ashlar_net_links_over_limit_total{instance="b:1"}', values: '5x60'}
+  promql_expr_test:
+  - expr: 'count by (alertname, instance) (ALERTS{alertstate="firing"})'
+    eval_time: 10m
+    exp_samples: [{labels: '{alertname="AshlarLinksRefused", instance="a:1"}', value: 1}]
+
 - name: a server has no links to a dead server
   interval: 15s
   input_series:
@@ -53,6 +65,42 @@ tests:
   - expr: 'count by (alertname, server) (ALERTS{alertstate="firing"})'
     eval_time: 10m
     exp_samples: [{labels: '{alertname="AshlarServerDown", server="s2"}', value: 1}]
+
+- name: a machine is down in maintenance mode, which expires after ten minutes
+  interval: 15s
+  input_series:
+  - {series: 'up{job="ashlar-metadata", instance="b:2"}', values: '0x80'}
+  - {series: 'ashlar_metadata_leader{metadata="m1"}', values: '1x80'}
+  - {series: 'ashlar_server_alive{server="s2"}', values: '0x80'}
+  - {series: 'ashlar_server_in_maintenance{server="s2"}', values: '1x40 0x39'}
+  - {series: 'ashlar_server_maintenance_expired{server="s2"}', values: '0x40 1x39'}
+  - {series: 'ashlar_cluster_volumes_degraded', values: '3x80'}
+  - {series: 'ashlar_cluster_volumes_degraded_by_maintenance', values: '3x40 0x39'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertstate="firing"}) or vector(0)', eval_time: 9m, exp_samples: [{value: 0}]}
+  - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+    eval_time: 19m
+    exp_samples:
+    - {labels: '{alertname="AshlarMaintenanceExpired"}', value: 1}
+    - {labels: '{alertname="AshlarMetadataPeerDown"}', value: 1}
+    - {labels: '{alertname="AshlarServerDown"}', value: 1}
+    - {labels: '{alertname="AshlarVolumeDegraded"}', value: 1}
+
+- name: a second server fails while one is in maintenance mode
+  interval: 15s
+  input_series:
+  - {series: 'ashlar_server_alive{server="s1"}', values: '0x60'}
+  - {series: 'ashlar_server_in_maintenance{server="s1"}', values: '0x60'}
+  - {series: 'ashlar_server_alive{server="s2"}', values: '0x60'}
+  - {series: 'ashlar_server_in_maintenance{server="s2"}', values: '1x60'}
+  - {series: 'ashlar_cluster_volumes_degraded', values: '3x60'}
+  - {series: 'ashlar_cluster_volumes_degraded_by_maintenance', values: '2x60'}
+  promql_expr_test:
+  - expr: 'count by (alertname, server) (ALERTS{alertstate="firing"})'
+    eval_time: 10m
+    exp_samples:
+    - {labels: '{alertname="AshlarServerDown", server="s1"}', value: 1}
+    - {labels: '{alertname="AshlarVolumeDegraded"}', value: 1}
 
 - name: the metadata group has no leader
   interval: 15s
@@ -75,6 +123,7 @@ tests:
   - {series: 'ashlar_device_free_bytes{device="/nearly"}', values: '5000000x60'}
   - {series: 'ashlar_device_capacity_bytes{device="/nearly"}', values: '90000000x60'}
   - {series: 'ashlar_device_failed{device="/failed"}', values: '1x60'}
+  - {series: 'ashlar_device_slow{device="/slow"}', values: '1x60'}
   - {series: 'ashlar_device_silent_seconds{device="/hangs"}', values: '0+15x60'}
   - {series: 'ashlar_device_scrub_bad_blocks_total{device="/rotten"}', values: '0x20 1x40'}
   promql_expr_test:
@@ -84,6 +133,7 @@ tests:
     - {labels: '{alertname="AshlarDeviceFull", device="/full"}', value: 1}
     - {labels: '{alertname="AshlarDeviceNearlyFull", device="/nearly"}', value: 1}
     - {labels: '{alertname="AshlarDeviceFailed", device="/failed"}', value: 1}
+    - {labels: '{alertname="AshlarDeviceSlow", device="/slow"}', value: 1}
     - {labels: '{alertname="AshlarDeviceHangs", device="/hangs"}', value: 1}
     - {labels: '{alertname="AshlarBadBlocks", device="/rotten"}', value: 1}
 
@@ -92,6 +142,7 @@ tests:
   input_series:
   - {series: 'ashlar_cluster_volumes_unavailable', values: '1x60'}
   - {series: 'ashlar_cluster_volumes_degraded', values: '2x60'}
+  - {series: 'ashlar_cluster_volumes_below_min_copies', values: '1x60'}
   - {series: 'ashlar_volume_request_failures_total{volume="db"}', values: '0+1x60'}
   - {series: 'ashlar_coordinator_blocks_unreadable_total{instance="a:1"}', values: '0x20 1x40'}
   - {series: 'ashlar_coordinator_activations_lossy_total{instance="a:1"}', values: '0x20 1x40'}
@@ -101,6 +152,7 @@ tests:
     exp_samples:
     - {labels: '{alertname="AshlarVolumeUnavailable"}', value: 1}
     - {labels: '{alertname="AshlarVolumeDegraded"}', value: 1}
+    - {labels: '{alertname="AshlarWritesWait"}', value: 1}
     - {labels: '{alertname="AshlarRequestsFail"}', value: 1}
     - {labels: '{alertname="AshlarBlockUnreadable"}', value: 1}
     - {labels: '{alertname="AshlarWritesLost"}', value: 1}

@@ -89,6 +89,8 @@ def write(follower, args):
         if now >= report:
             report = now + 0.1
             print(acknowledged, flush=True)
+        if args.pause:
+            time.sleep(args.pause)
     return tried, {"acknowledged": acknowledged, "unanswered": unanswered,
                    "longestStallSeconds": round(longest, 3), "attachments": follower.attached}
 
@@ -111,6 +113,7 @@ def main():
     parser.add_argument("--first", type=int, default=0, help="lowest block it writes")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--patience", type=float, default=30)
+    parser.add_argument("--pause", type=float, default=0, help="seconds between two writes")
     parser.add_argument("uris", nargs="+")
     args = parser.parse_args()
     follower = Follower(args.uris, args.patience)

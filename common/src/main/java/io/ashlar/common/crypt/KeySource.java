@@ -37,7 +37,10 @@ final class KeySource {
         Set<PosixFilePermission> allowed = permissions(path);
         if (!file.lines().getFirst().startsWith("#!")) {
             if (allowed.contains(PosixFilePermission.OTHERS_READ)) {
-                throw invalid(path, "can be read by everybody: 'chmod 600 " + path + "'");
+                throw invalid(
+                        path,
+                        "can be read by everybody: 'chmod 600 %s', or for a Kubernetes Secret 'defaultMode: 0440'"
+                                .formatted(path));
             }
             return file;
         }

@@ -36,7 +36,7 @@ public enum ErrorCode {
     WRONG_VERSION(13),
     /** The object is in use, for example an attached volume, and that prevents the change. */
     IN_USE(14),
-    /** Not allowed on a read-only export. */
+    /** Not allowed on a read-only export, or while a volume has too few copies. */
     READ_ONLY(15),
     /**
      * Unflushed writes were lost, because all in-sync mirrors lost power (guarantee P5 in

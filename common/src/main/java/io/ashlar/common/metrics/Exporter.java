@@ -2,6 +2,7 @@ package io.ashlar.common.metrics;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.function.BooleanSupplier;
 
 /**
  * Serves this process's JMX metrics over HTTP, for Prometheus. It is loaded with {@code
@@ -17,6 +18,17 @@ public interface Exporter {
      * @throws IOException if the address cannot be bound
      */
     Export serve(InetSocketAddress address, Runnable fill) throws IOException;
+
+    /**
+     * Also serves the probes {@code /livez} and {@code /readyz}, if this exporter supports them.
+     *
+     * @param started whether the daemon has started; until then, scrapes fail
+     */
+    default Export serve(
+            InetSocketAddress address, Runnable fill, BooleanSupplier started, Readiness readiness)
+            throws IOException {
+        return serve(address, fill);
+    }
 
     /**
      * Runs the initialization that the first scrape would otherwise trigger, and fails if that

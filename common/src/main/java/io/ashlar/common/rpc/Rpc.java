@@ -2,8 +2,9 @@ package io.ashlar.common.rpc;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Consumer;
 
-/** Serves and makes unary gRPC calls over Unix domain sockets. Thread-safe. */
+/** Serves and makes unary and server-streaming gRPC calls over Unix domain sockets. Thread-safe. */
 public interface Rpc {
 
     /** Handles calls concurrently, each on its own thread. */
@@ -17,6 +18,18 @@ public interface Rpc {
          * @throws CallFailure the error for the caller; {@code UNIMPLEMENTED} for an unknown method
          */
         byte[] call(String method, byte[] request);
+
+        /**
+         * Handles a call that may have any number of responses. By default it has the one of {@link
+         * #call}.
+         *
+         * @param responses receives the responses in order; it may block, and throws if the caller
+         *     has gone
+         * @throws CallFailure the error that ends the stream, possibly after some responses
+         */
+        default void stream(String method, byte[] request, Consumer<byte[]> responses) {
+            responses.accept(call(method, request));
+        }
     }
 
     /** A listening socket. Closing it waits briefly for calls in flight. */

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.coordinator;
 
+import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.crypt.BlockCipher;
@@ -70,7 +71,7 @@ public final class ByteAccess {
             partial.add(end - 1);
         }
         if (partial.isEmpty()) {
-            locks.pass(first, end, () -> volume.write(first, cipher.seal(first, data), fua, reply));
+            locks.pass(first, end, () -> store(first, data, fua, reply));
         } else {
             // Lock the whole blocks too: another read-modify-write must not read their old data.
             locks.hold(first, end, held -> modify(held, partial, offset, data, fua, reply));
@@ -95,7 +96,7 @@ public final class ByteAccess {
                                 _ -> {
                                     int at = (int) (offset - (first << Blocks.SHIFT));
                                     System.arraycopy(data, 0, merged, at, data.length);
-                                    volume.write(first, cipher.seal(first, merged), fua, reply);
+                                    store(first, merged, fua, reply);
                                 },
                                 reply));
         for (long block : partial) {
@@ -104,6 +105,42 @@ public final class ByteAccess {
                     got -> System.arraycopy(cipher.open(block, got), 0, merged, at, Blocks.SIZE);
             volume.read(block, 1, read.part(keep));
         }
+    }
+
+    /**
+     * Submits whole blocks of plaintext. Runs of zeros become records without data. Their blocks
+     * are not trimmed, so they stay allocated in the block status, like any written block. All
+     * parts are submitted in one step, so that no other request is ordered between them.
+     */
+    private void store(long first, byte[] plain, boolean fua, Reply<Done> reply) {
+        List<BlockRange> zeros = ZeroBlocks.in(plain);
+        if (zeros.isEmpty()) {
+            volume.write(first, cipher.seal(first, plain), fua, reply);
+            return;
+        }
+        int blocks = plain.length >>> Blocks.SHIFT;
+        Together<Done> all =
+                new Together<>(
+                        2 * zeros.size() + 1,
+                        Done.DONE,
+                        fua ? volume.thenFlush(first, blocks, reply) : reply);
+        int next = 0;
+        for (BlockRange run : zeros) {
+            storeData(first, plain, next, (int) run.first(), all.part());
+            volume.zero(first + run.first(), run.count(), false, false, all.part());
+            next = (int) run.end();
+        }
+        storeData(first, plain, next, blocks, all.part());
+    }
+
+    /** Submits the blocks of {@code plain} from index {@code from} up to {@code to}, if any. */
+    private void storeData(long first, byte[] plain, int from, int to, Reply<Done> reply) {
+        if (from == to) {
+            reply.done(Done.DONE);
+            return;
+        }
+        byte[] part = Arrays.copyOfRange(plain, from << Blocks.SHIFT, to << Blocks.SHIFT);
+        volume.write(first + from, cipher.seal(first + from, part), false, reply);
     }
 
     /** Runs {@code next} under the lock and then unlocks. A failure also unlocks. */

@@ -25,8 +25,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Coordinates one extent during one epoch. It first takes the extent over from the previous
@@ -129,6 +131,11 @@ final class ExtentCoordinator implements Writes.Listener {
         return state.cutOff();
     }
 
+    /** The servers of the extent's mirrors. */
+    Stream<ServerId> servers() {
+        return state.sessions().stream().map(MirrorSession::server);
+    }
+
     boolean knows(MirrorId mirror) {
         return state.session(mirror) != null;
     }
@@ -198,6 +205,13 @@ final class ExtentCoordinator implements Writes.Listener {
     /** The number of blocks that resyncs have yet to copy. */
     long blocksToCopy() {
         return resyncs.values().stream().mapToLong(Resync::blocksToCopy).sum();
+    }
+
+    /** The first block that a resync needs and no member could read. */
+    OptionalLong unreadableBlock() {
+        return resyncs.values().stream()
+                .flatMapToLong(resync -> resync.unreadableBlock().stream())
+                .min();
     }
 
     /** Reports, for each required mirror, the age of its oldest unacknowledged change. */

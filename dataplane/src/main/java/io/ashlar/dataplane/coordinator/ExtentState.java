@@ -33,6 +33,8 @@ final class ExtentState {
     final CoordinatorPort port;
     final VolumePolicy policy;
     final FailureDetector detector;
+    private final Liveness liveness;
+    final MinimumCopies minimumCopies;
 
     /** The sessions with all mirrors of the extent, in sync or not. */
     private final Map<MirrorId, MirrorSession> sessions = new LinkedHashMap<>();
@@ -73,15 +75,18 @@ final class ExtentState {
             ExtentRow row,
             List<MirrorSession> sessions,
             VolumePolicy policy,
+            MinimumCopies minimumCopies,
             Timing timing,
             CoordinatorPort port) {
         this.label = label;
         this.epoch = epoch;
         this.row = row;
         this.policy = policy;
+        this.minimumCopies = minimumCopies;
         this.timing = timing;
         this.port = port;
-        this.detector = new FailureDetector(this, timing, port.liveness());
+        this.liveness = port.liveness();
+        this.detector = new FailureDetector(this, timing, liveness);
         this.usedUntil = port.now();
         sessions.forEach(session -> this.sessions.put(session.mirror(), session));
         updateRequired();
@@ -182,6 +187,10 @@ final class ExtentState {
         return row.inSync().contains(session.mirror());
     }
 
+    boolean onSlowDevice(MirrorSession session) {
+        return liveness.slow(session.device());
+    }
+
     /** Whether reads may be sent to this mirror. */
     boolean canServeReads(MirrorSession session) {
         return session.ready()
@@ -224,6 +233,25 @@ final class ExtentState {
             }
         }
         required = next;
+        minimumCopies.update(extent(), copies());
+    }
+
+    /** Whether the extent has fewer copies than the volume's minimum. */
+    boolean lacksCopies() {
+        return copies() < policy.minCopies();
+    }
+
+    /**
+     * Counts members by server, because a mirror that moves between two devices of a server is
+     * briefly on both.
+     */
+    int copies() {
+        return (int)
+                required.stream()
+                        .filter(this::member)
+                        .map(MirrorSession::server)
+                        .distinct()
+                        .count();
     }
 
     /** Sends a request within the given session. */

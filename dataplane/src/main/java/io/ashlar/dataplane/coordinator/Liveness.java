@@ -1,16 +1,19 @@
 package io.ashlar.dataplane.coordinator;
 
+import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Records, for one event loop, when data last arrived from each linked server, and when the loop
  * itself was paused (protocol.md, "Failure detection"). All coordinators on the loop share one
  * instance. Times are nanoseconds of a monotonic clock. These records decide only how soon an
- * unresponsive mirror is removed from the in-sync set; correctness does not depend on them.
+ * unresponsive mirror is removed from the in-sync set, and which mirror serves a read; correctness
+ * does not depend on them.
  */
 public final class Liveness {
 
@@ -45,6 +48,7 @@ public final class Liveness {
     /** Newest first. */
     private final ArrayDeque<Pause> pauses = new ArrayDeque<>();
 
+    private Set<DeviceId> slowDevices = Set.of();
     private boolean ticking;
     private long dueAt;
 
@@ -89,6 +93,13 @@ public final class Liveness {
         link(server, now).heardAt = now;
     }
 
+    /**
+     * Discards the record of a server, so that its silence counts from the next connection attempt.
+     */
+    public void forget(ServerId server) {
+        links.remove(server);
+    }
+
     private Link link(ServerId server, long now) {
         Link link = links.get(server);
         if (link == null) {
@@ -96,6 +107,16 @@ public final class Liveness {
             links.put(server, link);
         }
         return link;
+    }
+
+    /** Sets the devices that the metadata group has marked as slow. */
+    public void slowDevices(Set<DeviceId> ids) {
+        slowDevices = ids;
+    }
+
+    /** Whether the metadata group has marked a device as slow. */
+    public boolean slow(DeviceId device) {
+        return !slowDevices.isEmpty() && slowDevices.contains(device);
     }
 
     /** Whether a connection attempt is in progress. */

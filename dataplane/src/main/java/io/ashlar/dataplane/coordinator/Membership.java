@@ -76,12 +76,13 @@ final class Membership {
 
     /**
      * Whether a target that has caught up may join. One that was slow or unreachable must wait for
-     * its backoff.
+     * its backoff, unless clients wait for it.
      */
     boolean mayJoin(MirrorSession target, long laggedAt) {
         return proposed == null
-                && gone.over(target.mirror(), state.now())
-                && slow.mayJoin(target.mirror(), laggedAt, state.now());
+                && ((gone.over(target.mirror(), state.now())
+                                && slow.mayJoin(target.mirror(), laggedAt, state.now()))
+                        || state.lacksCopies());
     }
 
     boolean busy() {
@@ -211,7 +212,7 @@ final class Membership {
      * set below the volume's minimum size.
      */
     private boolean slow(MirrorSession session) {
-        if (state.row().inSync().size() <= state.policy.minInSync()) {
+        if (state.copies() <= state.policy.minInSync()) {
             return false;
         }
         long then = state.detector.slowSince();

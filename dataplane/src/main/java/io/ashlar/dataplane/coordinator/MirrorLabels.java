@@ -29,10 +29,12 @@ final class MirrorLabels {
 
     /**
      * Returns the lineage for an extent's label. It is empty for a deleted volume, whose row no
-     * longer names the origin snapshot even though the origin's blocks were not copied.
+     * longer names the origin snapshot even though the origin's blocks were not copied. Once that
+     * volume is trimmed, it is meant to read as zeros, and its new mirrors must learn the origin of
+     * its snapshots.
      */
     Optional<Lineage> lineage(int extentIndex) {
-        return view.volume().deleted()
+        return view.volume().needsTrim()
                 ? Optional.empty()
                 : Optional.of(
                         Lineage.of(

@@ -5,6 +5,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.Reply;
 import java.util.BitSet;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -58,8 +59,11 @@ public final class OriginCopy {
     /** Whether the counting pass is complete. */
     private boolean counted;
 
-    /** Whether this pass has skipped an unreadable page, so that both passes must be repeated. */
-    private boolean unreadable;
+    /**
+     * The first unreadable page that the latest copying pass has skipped. If there is one, both
+     * passes are repeated.
+     */
+    private OptionalLong unreadablePage = OptionalLong.empty();
 
     /** Blocks that were counted and are not copied yet. */
     private long left;
@@ -110,6 +114,16 @@ public final class OriginCopy {
         }
     }
 
+    /** Returns the number of blocks left to copy; 0 while they are being counted. */
+    public long blocksToCopy() {
+        return counted && next < blocks ? Math.max(0, left) : 0;
+    }
+
+    /** Returns the number of the first page that could not be read, until the copy retries it. */
+    public OptionalLong unreadablePage() {
+        return unreadablePage;
+    }
+
     /** Takes one step. Returns false if the copy budget is used up. */
     private boolean proceed() {
         if (next < foundTo) {
@@ -123,10 +137,10 @@ public final class OriginCopy {
             survey();
         } else if (!counted) {
             counted = true;
+            unreadablePage = OptionalLong.empty();
             begin();
-        } else if (unreadable) {
+        } else if (unreadablePage.isPresent()) {
             counted = false;
-            unreadable = false;
             left = 0;
             begin();
             pause(RESTART_DELAY);
@@ -215,7 +229,9 @@ public final class OriginCopy {
         public void failed(ErrorCode code, String message) {
             inFlight = false;
             if (code == ErrorCode.CORRUPT && counted && next < blocks) {
-                unreadable = true;
+                if (unreadablePage.isEmpty()) {
+                    unreadablePage = OptionalLong.of(next / Blocks.PER_PAGE);
+                }
                 next = Math.min(blocks, (next / Blocks.PER_PAGE + 1) * Blocks.PER_PAGE);
             } else {
                 pause(RETRY_DELAY);

@@ -232,7 +232,8 @@ final class Reads {
 
     /**
      * Chooses the local member, or else the one with the fewest reads in flight. Members with a
-     * corrupt copy are excluded, and members with recent read timeouts come last.
+     * corrupt copy are excluded, and members with recent read timeouts or on a slow device come
+     * last.
      */
     private Optional<MirrorSession> source(PendingRead read) {
         long now = state.now();
@@ -243,7 +244,10 @@ final class Reads {
                 int late =
                         read.wasLateAt(session)
                                 ? 2
-                                : session.slowForReads(now, state.timing) ? 1 : 0;
+                                : session.slowForReads(now, state.timing)
+                                                || state.onSlowDevice(session)
+                                        ? 1
+                                        : 0;
                 int here = late * LATE + (session.local() ? 0 : 1 + session.reading());
                 if (here < cost) {
                     best = session;

@@ -16,6 +16,11 @@ import java.util.Map;
 public record Redundancy(
         int wanted, int inSync, int missing, long blocksToCopy, Map<ServerId, Long> lags) {
 
+    /** Returns a copy with more blocks to copy. */
+    public Redundancy plusBlocksToCopy(long blocks) {
+        return new Redundancy(wanted, inSync, missing, blocksToCopy + blocks, lags);
+    }
+
     /** Returns the lag of the slowest mirror. */
     public long longestLag() {
         return lags.values().stream().mapToLong(Long::longValue).max().orElse(0);

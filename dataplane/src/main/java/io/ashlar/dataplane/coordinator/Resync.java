@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -212,6 +213,11 @@ final class Resync {
     /** The number of blocks known to remain. */
     long blocksToCopy() {
         return stale.size();
+    }
+
+    /** The first remaining block that no member could read. */
+    OptionalLong unreadableBlock() {
+        return unreadable.firstReported(stale);
     }
 
     /** Starts the resync. Returns false if no member can be the source now. */
@@ -410,8 +416,16 @@ final class Resync {
                 .filter(part -> part.blocks() > 0)
                 .min(
                         Comparator.comparingInt((Part part) -> -part.blocks())
-                                .thenComparing(part -> !part.source().local()))
+                                .thenComparing(part -> state.onSlowDevice(part.source()))
+                                .thenComparing(
+                                        part -> asSource(part.source()),
+                                        ResyncSource.forPage(page)))
                 .map(part -> part.first(blocks));
+    }
+
+    private ResyncSource asSource(MirrorSession member) {
+        long reading = fetching.values().stream().filter(fetch -> fetch.source() == member).count();
+        return new ResyncSource(member.mirror(), member.local(), reading);
     }
 
     private Stream<MirrorSession> members() {

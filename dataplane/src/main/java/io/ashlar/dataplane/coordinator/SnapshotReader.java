@@ -4,6 +4,7 @@ import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.journal.Cut;
@@ -57,6 +58,11 @@ public final class SnapshotReader implements BlockSource {
 
         /** Requests the volume's current rows, which are delivered to {@link #view}. */
         void refresh();
+
+        /** Whether the metadata group has marked a device as slow. */
+        default boolean slow(DeviceId device) {
+            return false;
+        }
     }
 
     /** After this long without a reply, the query is also sent to another mirror. */
@@ -65,12 +71,22 @@ public final class SnapshotReader implements BlockSource {
     /** A query that no mirror answers is retried for this long. */
     private static final long TIMEOUT = Duration.ofSeconds(20).toNanos();
 
+    /** A mirror that failed a query or was slow is queried last for this long. */
+    private static final long AVOID_FOR = Duration.ofSeconds(10).toNanos();
+
     private final SnapshotRow snapshot;
     private final ServerId self;
     private final long number;
     private final Layout layout;
     private final Port port;
     private final Map<Long, Query> asked = new HashMap<>();
+
+    /** The number of unanswered queries at each mirror. */
+    private final Map<MirrorId, Integer> inFlight = new HashMap<>();
+
+    /** The mirrors that are queried last, each with the time at which that ends. */
+    private final Map<MirrorId, Long> avoided = new HashMap<>();
+
     private List<Query> waiting = new ArrayList<>();
     private VolumeView view;
     private boolean gone;
@@ -233,6 +249,7 @@ public final class SnapshotReader implements BlockSource {
         if (query.over) {
             return;
         }
+        uncount(query);
         ExtentRow extent = view.extents().get(query.extent);
         if (query.bad.containsAll(extent.mirrors())) {
             if (query.kinds != null && snapshot.origin().isEmpty()) {
@@ -250,16 +267,14 @@ public final class SnapshotReader implements BlockSource {
                         .map(mirror -> Objects.requireNonNull(view.locations().get(mirror)))
                         .filter(at -> !query.tried.contains(at.mirror()))
                         .filter(at -> port.linked(at.server()))
-                        .min(
-                                Comparator.comparing((LocationRow at) ->
-                                                !extent.inSync().contains(at.mirror()))
-                                        .thenComparing(at -> !at.server().equals(self)));
+                        .min(preference(extent, query));
         if (source.isEmpty()) {
             waiting.add(query);
             return;
         }
         long id = nextId++;
         query.at = source.get().mirror();
+        inFlight.merge(source.get().mirror(), 1, Integer::sum);
         query.last = id;
         query.sentAt = port.now();
         query.tried.add(source.get().mirror());
@@ -267,6 +282,40 @@ public final class SnapshotReader implements BlockSource {
         asked.put(id, query);
         MirrorRequest request = query.request(id, cut(query.extent));
         port.send(source.get().server(), new ToMirror(source.get().mirror(), 0, number, request));
+    }
+
+    /**
+     * Orders the mirrors for a query. A slow device is the last of the in-sync ones. A local mirror
+     * needs no network. Among the remote ones, the one with the fewest queries in flight is first.
+     * Ties go to a mirror that depends on the page, so that all readers together spread over the
+     * mirrors and each mirror caches different pages.
+     */
+    private Comparator<LocationRow> preference(ExtentRow extent, Query query) {
+        List<MirrorId> mirrors = extent.mirrors();
+        long page = query.range.first() / Blocks.PER_PAGE;
+        return Comparator.comparing((LocationRow at) -> avoided.containsKey(at.mirror()))
+                .thenComparing(at -> !extent.inSync().contains(at.mirror()))
+                .thenComparing(at -> port.slow(at.device()))
+                .thenComparing(at -> !at.server().equals(self))
+                .thenComparingInt(at -> inFlight.getOrDefault(at.mirror(), 0))
+                .thenComparingInt(
+                        at -> Math.floorMod(mirrors.indexOf(at.mirror()) - page, mirrors.size()));
+    }
+
+    /** Stops counting a query as in flight at the mirror that was last asked for it. */
+    private void uncount(Query query) {
+        MirrorId at = query.at;
+        if (at != null) {
+            inFlight.computeIfPresent(at, (_, count) -> count == 1 ? null : count - 1);
+            query.at = null;
+        }
+    }
+
+    /** Queries a mirror last for a while, and rereads the rows, because it may have been moved. */
+    private void avoid(MirrorId mirror) {
+        if (avoided.put(mirror, port.now() + AVOID_FOR) == null) {
+            port.refresh();
+        }
     }
 
     private Cut cut(int extent) {
@@ -295,7 +344,10 @@ public final class SnapshotReader implements BlockSource {
             }
             case MirrorReply.Absent(long id, ErrorCode code, String why) ->
                     absent(message.mirror(), id, code, why);
-            case MirrorReply.Failed failed -> elsewhere(message.mirror(), failed.message());
+            case MirrorReply.Failed failed -> {
+                avoid(message.mirror());
+                elsewhere(message.mirror(), failed.message());
+            }
             default -> {} // no other request is ever sent
         }
     }
@@ -310,6 +362,7 @@ public final class SnapshotReader implements BlockSource {
             query.bad.add(mirror);
         } else if (code == ErrorCode.NOT_FOUND) {
             query.lacking.add(mirror);
+            avoid(mirror);
         }
         if (query.last == id) {
             ask(query);
@@ -343,6 +396,7 @@ public final class SnapshotReader implements BlockSource {
      */
     private void end(Query query) {
         query.over = true;
+        uncount(query);
         asked.values().removeIf(other -> other == query);
         waiting.remove(query);
     }
@@ -380,14 +434,21 @@ public final class SnapshotReader implements BlockSource {
         return gone;
     }
 
-    /** Handles timeouts and retries. Call it about every 100 ms. */
+    /** Whether no query is in flight or waiting to be sent. */
+    public boolean idle() {
+        return asked.isEmpty() && waiting.isEmpty();
+    }
+
+    /** Handles timeouts and retries. Call it about every 100 ms while it is not {@link #idle}. */
     public void tick() {
         long now = port.now();
+        avoided.values().removeIf(until -> now - until >= 0);
         for (Map.Entry<Long, Query> entry : List.copyOf(asked.entrySet())) {
             Query query = entry.getValue();
             if (query.last == entry.getKey() && now - query.sentAt > RETRY_AFTER) {
                 query.last = 0; // it may still answer
                 query.why = "mirror " + query.at + " does not answer";
+                Optional.ofNullable(query.at).ifPresent(this::avoid);
                 ask(query);
             }
         }

@@ -1,11 +1,13 @@
 package io.ashlar.dataplane.coordinator;
 
+import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.id.MirrorId;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -62,6 +64,11 @@ final class UnreadableBlocks {
     /** Returns true the first time for each block, so that it is reported only once. */
     boolean report(long block) {
         return reported.add(block);
+    }
+
+    /** Returns the first reported block that is among those left to copy. */
+    OptionalLong firstReported(BlockSet left) {
+        return reported.stream().mapToLong(Long::longValue).filter(left::contains).min();
     }
 
     /** Returns a page mask without the blocks that this mirror recently failed to read. */

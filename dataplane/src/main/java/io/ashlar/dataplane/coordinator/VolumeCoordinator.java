@@ -27,7 +27,6 @@ import io.ashlar.metadata.model.VolumeView;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -36,6 +35,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.LongStream;
 
 /**
  * Coordinates a volume during one lease. It splits whole-block requests by extent, and passes the
@@ -57,7 +57,6 @@ public final class VolumeCoordinator {
     private final List<ExtentCoordinator> extents = new ArrayList<>();
     private final Map<MirrorId, ExtentCoordinator> byMirror = new HashMap<>();
     private final Map<ExtentId, ExtentCoordinator> byExtent = new LinkedHashMap<>();
-    private final Set<ServerId> servers = new LinkedHashSet<>();
     private final Set<ServerId> linked = new LinkedHashSet<>();
     private final ServerId self;
     private final Timing timing;
@@ -65,6 +64,7 @@ public final class VolumeCoordinator {
     private final long sessionNumberBase;
     private final long sizeBytes;
     private final LossReport losses;
+    private final MinimumCopies minimumCopies;
     private final MirrorLabels labels;
     private final SnapshotTaker snapshots;
     private final List<Runnable> unconfirmed = new ArrayList<>();
@@ -106,6 +106,7 @@ public final class VolumeCoordinator {
         VolumeRow volume = view.volume();
         sessionNumberBase = SessionNumber.before(volume.lease().holder());
         sizeBytes = volume.sizeBytes();
+        minimumCopies = new MinimumCopies(volume.policy().minCopies());
         layout = new Layout(volume.extentBytes());
         this.self = self;
         for (ExtentRow row : view.extents()) {
@@ -123,7 +124,15 @@ public final class VolumeCoordinator {
             List<MirrorSession> sessions =
                     row.mirrors().stream().map(mirror -> session(view, mirror)).toList();
             ExtentState state =
-                    new ExtentState(label, epoch, row, sessions, volume.policy(), timing, port);
+                    new ExtentState(
+                            label,
+                            epoch,
+                            row,
+                            sessions,
+                            volume.policy(),
+                            minimumCopies,
+                            timing,
+                            port);
             ExtentCoordinator extent =
                     new ExtentCoordinator(
                             state, budget, origin, layout.firstOf(row.index()), this::resign);
@@ -138,7 +147,6 @@ public final class VolumeCoordinator {
 
     private MirrorSession session(VolumeView view, MirrorId mirror) {
         LocationRow location = Objects.requireNonNull(view.locations().get(mirror));
-        servers.add(location.server());
         boolean local = location.server().equals(self);
         MirrorSession session =
                 new MirrorSession(
@@ -159,9 +167,16 @@ public final class VolumeCoordinator {
         return epoch;
     }
 
-    /** Returns the servers to which it needs links. */
+    /** Returns the servers to which it needs links: those of the extents' current mirrors. */
     public Set<ServerId> servers() {
-        return Collections.unmodifiableSet(servers);
+        Set<ServerId> servers = new LinkedHashSet<>();
+        extents.forEach(extent -> extent.servers().forEach(servers::add));
+        return servers;
+    }
+
+    /** Returns the check that clients' changes must pass. {@link #flush} applies it itself. */
+    public MinimumCopies minimumCopies() {
+        return minimumCopies;
     }
 
     // ---- requests ----
@@ -261,13 +276,17 @@ public final class VolumeCoordinator {
 
     /** Flushes every extent on behalf of a client (P4, H18). */
     public void flush(Reply<Done> reply) {
+        if (minimumCopies.refuses(reply)) {
+            return;
+        }
         flushExtents(
-                Reply.then(
-                        done -> {
-                            losses.flushed();
-                            reply.done(done);
-                        },
-                        reply));
+                minimumCopies.checked(
+                        Reply.then(
+                                done -> {
+                                    losses.flushed();
+                                    reply.done(done);
+                                },
+                                reply)));
     }
 
     /**
@@ -321,6 +340,11 @@ public final class VolumeCoordinator {
     private ExtentCoordinator nextInTurn() {
         turn = (turn + 1) % extents.size();
         return extents.get(turn);
+    }
+
+    /** Returns a reply that flushes the extents of a range, as FUA does, and then answers. */
+    Reply<Done> thenFlush(long first, int count, Reply<Done> reply) {
+        return thenFlush(layout.split(first, count, Integer.MAX_VALUE), reply);
     }
 
     private Reply<Done> thenFlush(List<Layout.Piece> pieces, Reply<Done> reply) {
@@ -381,6 +405,7 @@ public final class VolumeCoordinator {
         }
         snapshots.planned(view.snapshots());
         labels.replanned(view);
+        linked.retainAll(servers()); // the state of other links is not reported
         for (ExtentRow row : view.extents()) {
             ExtentCoordinator extent = byExtent.get(row.id());
             if (extent != null && !resigned) {
@@ -547,6 +572,14 @@ public final class VolumeCoordinator {
         }
         return new Redundancy(
                 extents.getFirst().mirrorsWanted(), inSync, missing, blocksToCopy, lags);
+    }
+
+    /** Returns the first block of each extent that a resync needs and no member could read. */
+    public LongStream unreadableBlocks() {
+        return extents.stream()
+                .flatMapToLong(extent ->
+                        extent.unreadableBlock().stream()
+                                .map(block -> layout.firstOf(extent.row().index()) + block));
     }
 
     /** Returns the state of every extent. */

@@ -8,10 +8,8 @@ import io.ashlar.dataplane.volume.ExportInfo;
 import io.ashlar.dataplane.volume.Reply;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -27,6 +25,10 @@ import java.util.function.LongConsumer;
  * coordinator has already fenced the old one. If it leads to the same coordinator, the new session
  * opens only after all requests of the old session have finished. Late replies from a lost route
  * are discarded, because the request is in flight on the new one.
+ *
+ * <p>The coordinator refuses changes and flushes while the volume has too few copies. Those
+ * requests wait here, without a time limit, and are resent when a poll shows that the volume
+ * accepts changes again.
  */
 public final class FailoverVolume implements AttachedVolume {
 
@@ -45,10 +47,13 @@ public final class FailoverVolume implements AttachedVolume {
 
     private static final long PAUSE_MILLIS = 100;
 
+    /** The interval at which a volume that refuses changes is polled. */
+    static final long POLL_MILLIS = 100;
+
     private final EventLoop loop;
     private final Guide guide;
     private final UnflushedWrites unflushedWrites;
-    private final PendingRequests pending = new PendingRequests(this::answered);
+    private final PendingRequests pending = new PendingRequests(new Replies());
 
     /** The export as the latest route describes it. */
     private ExportInfo info;
@@ -61,6 +66,9 @@ public final class FailoverVolume implements AttachedVolume {
 
     /** Whether new requests are queued: from the loss of a route until the resend. */
     private boolean queueing;
+
+    /** Whether refused requests wait for the volume to accept changes on the current route. */
+    private boolean polling;
 
     /** Whether the attachment has ended, for good. */
     private boolean over;
@@ -84,6 +92,7 @@ public final class FailoverVolume implements AttachedVolume {
 
     private Runnable onLost = () -> {};
     private Runnable clientCheck = () -> {};
+    private Runnable onWritesWait = () -> {};
     private Consumer<Runnable> gate = Runnable::run;
     private LongConsumer onRest = nanos -> {};
 
@@ -188,6 +197,11 @@ public final class FailoverVolume implements AttachedVolume {
     }
 
     @Override
+    public void onWritesWait(Runnable action) {
+        onWritesWait = action;
+    }
+
+    @Override
     public void onRest(LongConsumer action) {
         onRest = action;
     }
@@ -213,12 +227,80 @@ public final class FailoverVolume implements AttachedVolume {
         }
     }
 
+    private final class Replies implements PendingRequests.Listener {
+
+        @Override
+        public void answered(boolean unflushed) {
+            FailoverVolume.this.answered(unflushed);
+        }
+
+        @Override
+        public boolean refused() {
+            answered(false);
+            if (leaving) {
+                giveUp();
+            } else if (!over) {
+                onWritesWait.run();
+                if (!polling) {
+                    polling = true;
+                    pollLater(route);
+                }
+            }
+            return !over;
+        }
+    }
+
+    private void pollLater(Route on) {
+        Future<?> _ = loop.schedule(() -> poll(on), POLL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /**
+     * Polls with an empty trim. A refused request cannot serve as the poll, because it may be
+     * resent only after a check that its client is still connected, and the number of those checks
+     * is limited (nbd.md, "Hidden closes").
+     */
+    private void poll(Route on) {
+        if (isCurrent(on)) {
+            on.volume()
+                    .trim(0, 0, false, Reply.of(_ -> changesAccepted(on), (_, _) -> pollLater(on)));
+        }
+    }
+
+    private void changesAccepted(Route on) {
+        if (isCurrent(on)) {
+            clientCheck.run(); // as after a failover; the gate probes only after this check
+        }
+        if (isCurrent(on)) {
+            gate.accept(() -> resendRefused(on));
+        }
+    }
+
+    private void resendRefused(Route on) {
+        if (isCurrent(on)) {
+            polling = false;
+            resend(pending.refused(), on);
+        }
+    }
+
+    private void resend(List<PendingRequests.Request<?>> requests, Route on) {
+        for (PendingRequests.Request<?> request : requests) {
+            if (isCurrent(on)) {
+                request.ask(on.volume());
+            }
+        }
+    }
+
+    private boolean isCurrent(Route other) {
+        return !over && !lost && route.equals(other);
+    }
+
     private void lost(Route gone) {
-        if (over || lost || !gone.equals(route)) {
+        if (!isCurrent(gone)) {
             return;
         }
         lost = true;
         queueing = true;
+        polling = false;
         hadUnflushed |= unflushedWrites.outstanding();
         if (leaving) {
             giveUp();
@@ -286,20 +368,17 @@ public final class FailoverVolume implements AttachedVolume {
     }
 
     private void resendPending(Route next) {
-        if (over || lost || !route.equals(next)) {
+        if (!isCurrent(next)) {
             return;
         }
         queueing = false;
-        Queue<PendingRequests.Request<?>> again = new ArrayDeque<>(pending.inOrder());
-        while (!again.isEmpty() && route.equals(next) && !lost) {
-            again.remove().ask(next.volume());
-        }
+        resend(pending.inOrder(), next);
     }
 
     @Override
     public void leaving() {
         leaving = true;
-        if (queueing) {
+        if (queueing || polling) {
             giveUp();
         }
     }
@@ -340,6 +419,8 @@ public final class FailoverVolume implements AttachedVolume {
             end();
             if (unasked) {
                 pending.abandon();
+            } else {
+                pending.abandonRefused();
             }
         }
     }

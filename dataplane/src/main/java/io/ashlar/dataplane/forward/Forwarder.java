@@ -118,6 +118,11 @@ public final class Forwarder {
         return permits.computeIfAbsent(holder, _ -> new Permits(Limits.REQUESTS, Limits.BYTES));
     }
 
+    /** Returns the servers with which a session is open or opening. */
+    public List<ServerId> holders() {
+        return sessions.values().stream().map(HolderSession::holder).toList();
+    }
+
     /** The link to a server came up or went down. */
     public void linked(ServerId server, boolean up) {
         for (HolderSession session : List.copyOf(sessions.values())) {

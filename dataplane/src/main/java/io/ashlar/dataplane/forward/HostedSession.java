@@ -112,6 +112,7 @@ final class HostedSession implements AttachBarrier.Participant {
         attaching = true;
         served.attach(
                 volume,
+                link.peer().server(),
                 new Reply<>() {
                     @Override
                     public void done(Route opened) {

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.forward;
 
+import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.message.ForwardRequest;
 import io.ashlar.dataplane.message.FromPeer;
@@ -22,6 +23,11 @@ public final class HostedSessions {
 
         /** Attaches if this server serves the volume or can acquire its lease at once. */
         void attach(VolumeId volume, Reply<Route> reply);
+
+        /** Attaches for the clients of the server {@code through}. */
+        default void attach(VolumeId volume, ServerId through, Reply<Route> reply) {
+            attach(volume, reply);
+        }
 
         /** Drops this server's own clients of the volume that have disconnected. */
         void callRoll(VolumeId volume);

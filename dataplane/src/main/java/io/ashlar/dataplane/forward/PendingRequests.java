@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a client's unanswered requests in arrival order, so that they can be resent after a
- * failover. Not thread-safe.
+ * failover, or once the volume has enough copies again. Not thread-safe.
  */
 final class PendingRequests {
 
@@ -27,6 +27,13 @@ final class PendingRequests {
          * @param unflushed whether it was a successful change that may not be durable
          */
         void answered(boolean unflushed);
+
+        /**
+         * Called when a request is refused because the volume has too few copies.
+         *
+         * @return whether the request is kept for a resend; otherwise it fails
+         */
+        boolean refused();
     }
 
     private final Listener listener;
@@ -59,6 +66,19 @@ final class PendingRequests {
             all.add(request);
         }
         return all;
+    }
+
+    /** Returns the requests that were refused and not yet resent, oldest first. */
+    List<Request<?>> refused() {
+        return inOrder().stream().filter(request -> request.refused).toList();
+    }
+
+    /** Fails the requests that were refused. */
+    void abandonRefused() {
+        for (Request<?> request : refused()) {
+            remove(request);
+            request.abandon();
+        }
     }
 
     /** Prepares all requests for a resend. Replies to the earlier attempts are discarded. */
@@ -112,6 +132,7 @@ final class PendingRequests {
         private @Nullable Request<?> older;
         private @Nullable Request<?> newer;
         private boolean over;
+        private boolean refused;
 
         private Request(Operation<T> operation, Reply<T> client, boolean change) {
             this.operation = operation;
@@ -120,6 +141,7 @@ final class PendingRequests {
         }
 
         void ask(AttachedVolume to) {
+            refused = false;
             operation.ask(to, this);
         }
 
@@ -145,6 +167,10 @@ final class PendingRequests {
 
         @Override
         public void failed(ErrorCode code, String message) {
+            if (!over && code == ErrorCode.READ_ONLY && listener.refused()) {
+                refused = true;
+                return;
+            }
             if (!over) {
                 over = true;
                 remove(this);

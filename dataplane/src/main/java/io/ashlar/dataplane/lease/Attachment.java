@@ -2,6 +2,7 @@ package io.ashlar.dataplane.lease;
 
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.coordinator.ByteAccess;
+import io.ashlar.dataplane.coordinator.MinimumCopies;
 import io.ashlar.dataplane.volume.Allocation;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Done;
@@ -21,6 +22,7 @@ final class Attachment implements AttachedVolume {
     private final VolumeId volume;
     private final ExportInfo info;
     private final ByteAccess bytes;
+    private final MinimumCopies copies;
     private final Consumer<Attachment> onDetach;
     private final Optional<RateLimit> limit;
     private boolean held;
@@ -33,12 +35,14 @@ final class Attachment implements AttachedVolume {
             LeaseContext context,
             VolumeRow row,
             ByteAccess bytes,
+            MinimumCopies copies,
             Optional<RateLimit> limit,
             Consumer<Attachment> onDetach) {
         this.context = context;
         this.volume = row.id();
         this.info = new ExportInfo(row.name(), row.sizeBytes(), Optional.of(volume));
         this.bytes = bytes;
+        this.copies = copies;
         this.onDetach = onDetach;
         this.limit = limit;
     }
@@ -78,26 +82,28 @@ final class Attachment implements AttachedVolume {
 
     @Override
     public void write(long offset, byte[] data, boolean fua, Reply<Done> reply) {
-        if (!held) {
+        if (!held && !copies.refuses(reply)) {
             charge(data.length);
-            bytes.write(offset, data, fua, reply);
+            bytes.write(offset, data, fua, copies.checked(reply));
         }
     }
 
     @Override
     public void zero(long offset, long length, boolean mayTrim, boolean fua, Reply<Done> reply) {
-        if (!held) {
+        if (held || copies.refuses(reply)) {
+            return;
+        }
+        if (length == 0) {
+            reply.done(Done.DONE); // a poll for whether changes are accepted
+        } else {
             charge(0);
-            bytes.zero(offset, length, mayTrim, fua, reply);
+            bytes.zero(offset, length, mayTrim, fua, copies.checked(reply));
         }
     }
 
     @Override
     public void trim(long offset, long length, boolean fua, Reply<Done> reply) {
-        if (!held) {
-            charge(0);
-            bytes.zero(offset, length, true, fua, reply);
-        }
+        zero(offset, length, true, fua, reply);
     }
 
     @Override

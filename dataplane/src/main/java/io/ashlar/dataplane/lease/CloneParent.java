@@ -1,6 +1,8 @@
 package io.ashlar.dataplane.lease;
 
 import io.ashlar.dataplane.coordinator.OriginCopy;
+import io.ashlar.metadata.model.VolumeView;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +16,9 @@ final class CloneParent implements AutoCloseable {
     private @Nullable OriginCopy copy;
     private boolean over;
 
+    /** Whether the metadata group has asked for the copy in this epoch. */
+    private boolean requested;
+
     CloneParent(OriginSource origin) {
         this.origin = origin;
     }
@@ -24,19 +29,31 @@ final class CloneParent implements AutoCloseable {
 
     /** Whether the origin still has to be located or copied. */
     boolean busy() {
-        return !over && (!origin.found() || origin.toCopy());
+        return !over && (!origin.found() || mustCopy());
     }
 
-    /** Checks whether the origin must be copied, unless that is already known. */
-    void refresh() {
-        if (!over && !origin.toCopy()) {
-            origin.look();
-        }
+    private boolean mustCopy() {
+        return origin.toCopy() || (requested && origin.found());
+    }
+
+    /** Applies the clone's current rows. A copy that has been requested is not cancelled. */
+    void replanned(VolumeView view) {
+        requested |= view.copiesOrigin();
+    }
+
+    /** The number of blocks that the copy has counted and not copied yet. */
+    long blocksToCopy() {
+        return over || copy == null ? 0 : copy.blocksToCopy();
+    }
+
+    /** The first page that the copy could not read. */
+    OptionalLong unreadablePage() {
+        return over || copy == null ? OptionalLong.empty() : copy.unreadablePage();
     }
 
     /** Advances the copy if one is due. {@code begin} creates it on first use. */
     void tick(Supplier<OriginCopy> begin) {
-        if (over || !origin.toCopy()) {
+        if (over || !mustCopy()) {
             return;
         }
         if (copy == null) {

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.lease;
 
+import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -13,10 +14,24 @@ public final class CopyShare {
 
     private static final long MIN_RATE = 64 << 10;
 
+    /**
+     * The number of consecutive heartbeat answers that must offer a larger share before it is used.
+     * By then, the other servers have learned of their smaller shares.
+     */
+    private static final int CONFIRMATIONS = 3;
+
+    /** The number of heartbeats for which a server keeps its share after its last copy. */
+    private static final int LINGER_HEARTBEATS = 12;
+
     private final long perVolume;
     private final AtomicLong share = new AtomicLong();
     private final AtomicInteger copying = new AtomicInteger();
     private final AtomicInteger resyncs = new AtomicInteger();
+
+    /** The most recent offers, oldest first. */
+    private final ArrayDeque<Long> offers = new ArrayDeque<>();
+
+    private int idleHeartbeats = LINGER_HEARTBEATS;
 
     /**
      * Creates a share that has no server limit yet.
@@ -30,6 +45,27 @@ public final class CopyShare {
     /** Sets this server's share in bytes per second; 0 for no limit. */
     public void share(long bytesPerSecond) {
         share.set(bytesPerSecond);
+    }
+
+    /**
+     * Takes the share from a heartbeat answer, in bytes per second or 0 for no limit. A smaller
+     * share applies at once, and a larger one after a delay, so that the cluster stays within its
+     * budget while shares change.
+     */
+    public synchronized void offered(long bytesPerSecond) {
+        offers.addLast(bytesPerSecond);
+        if (offers.size() > CONFIRMATIONS) {
+            offers.removeFirst();
+        }
+        share(offers.stream().filter(offer -> offer != 0).min(Long::compare).orElse(0L));
+    }
+
+    /**
+     * Returns whether the next heartbeat should ask for a share. Call it once for each heartbeat.
+     */
+    public synchronized boolean pollDemand() {
+        idleHeartbeats = copying.get() > 0 ? 0 : Math.min(idleHeartbeats + 1, LINGER_HEARTBEATS);
+        return idleHeartbeats < LINGER_HEARTBEATS;
     }
 
     /** Counts a volume that starts or stops copying. */

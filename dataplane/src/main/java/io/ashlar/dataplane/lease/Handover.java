@@ -29,6 +29,7 @@ final class Handover {
     private final ServerId successor;
     private final Runnable onFinish;
     private boolean finished;
+    private boolean succeeded;
 
     /** Prepares a handover. {@code onFinish} runs once, before the clients fail over. */
     Handover(LeaseContext context, ServedEpoch epoch, ServerId successor, Runnable onFinish) {
@@ -40,6 +41,11 @@ final class Handover {
 
     ServedEpoch epoch() {
         return epoch;
+    }
+
+    /** Whether the successor was seen to serve the volume. */
+    boolean succeeded() {
+        return succeeded;
     }
 
     void begin() {
@@ -58,6 +64,7 @@ final class Handover {
      * detaches from that session, which closes it if no client uses it.
      */
     private void opened(Route route) {
+        succeeded = true;
         finish();
         route.volume().detach();
     }

@@ -4,8 +4,9 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.forward.Route;
 import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.metadata.model.CoordinatorChoice;
 import io.ashlar.metadata.model.Holder;
-import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
@@ -14,9 +15,9 @@ import java.util.Queue;
 import java.util.Set;
 
 /**
- * Finds a server that can serve an encrypted volume whose key this server lacks. It tries the lease
- * holder first, and then each server that has a mirror of the volume, one at a time and without
- * retries. Runs on the shard's loop.
+ * Finds another server for a volume that this server may not coordinate, because it lacks the
+ * volume's key or is in maintenance mode. It tries the lease holder first, and then each server
+ * that has a mirror of the volume, one at a time and without retries. Runs on the shard's loop.
  */
 final class KeySearch {
 
@@ -52,8 +53,8 @@ final class KeySearch {
         answer.get()
                 .ifPresent(view -> {
                     view.volume().lease().holder().map(Holder::server).ifPresent(servers::add);
-                    view.locations().values().stream()
-                            .map(LocationRow::server)
+                    CoordinatorChoice.of(view).order(view.servers().values(), _ -> false).stream()
+                            .map(ServerRow::id)
                             .forEach(servers::add);
                 });
         servers.remove(context.local().server());

@@ -9,15 +9,20 @@ import io.ashlar.dataplane.forward.Route;
 import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.VolumeView;
 import io.netty.channel.EventLoop;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Manages the volumes of one event loop. For each volume, this server either is the coordinator or
@@ -81,10 +86,29 @@ public final class Leases {
                 .toList();
     }
 
+    /**
+     * Returns the leases whose clients have all been attached through one other server for {@code
+     * delay}. Call it periodically.
+     *
+     * @param inService whether a server may be given leases
+     */
+    public List<MisplacedLease> misplaced(Duration delay, Predicate<ServerId> inService) {
+        return hosts.values().stream()
+                .flatMap(host -> host.misplaced(delay, inService).stream())
+                .toList();
+    }
+
     /** Whether {@link #attach} can succeed without the metadata group (P9). */
     public boolean reaches(VolumeId volume) {
         VolumeHost host = hosts.get(volume);
         return (host != null && host.serving()) || forwarder().reaches(volume);
+    }
+
+    /** Returns a volume's publications, if this server coordinates it. */
+    public Optional<Publications> publications(VolumeId volume) {
+        return Optional.ofNullable(hosts.get(volume))
+                .flatMap(VolumeHost::epoch)
+                .map(ServedEpoch::publications);
     }
 
     /**
@@ -131,6 +155,13 @@ public final class Leases {
         }
     }
 
+    /** Returns the servers whose links the coordinators and forwarding sessions rely on. */
+    public Set<ServerId> linksNeeded() {
+        Set<ServerId> servers = new HashSet<>(forwarder().holders());
+        epochs().forEach(epoch -> servers.addAll(epoch.coordinator().servers()));
+        return servers;
+    }
+
     /** The link to a server came up or went down. */
     public void linked(ServerId server, boolean up) {
         epochs().forEach(epoch -> epoch.linked(server, up));
@@ -141,9 +172,14 @@ public final class Leases {
 
         @Override
         public void attach(VolumeId volume, Reply<Route> reply) {
+            host(volume).attach(reply);
+        }
+
+        @Override
+        public void attach(VolumeId volume, ServerId through, Reply<Route> reply) {
             // A volume that this server does not know yet is taken over like any other. That is how
             // the successor in a handover starts.
-            host(volume).attach(reply);
+            host(volume).attach(through, reply);
         }
 
         @Override

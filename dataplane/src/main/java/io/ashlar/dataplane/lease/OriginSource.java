@@ -14,10 +14,7 @@ public interface OriginSource extends BlockSource, AutoCloseable {
     /** Whether the origin's mirrors have been located. */
     boolean found();
 
-    /**
-     * Whether the clone should copy the origin's blocks, because the origin is being deleted or the
-     * chain of clones is too long.
-     */
+    /** Whether the chain of clones is so long that the clone should copy the origin's blocks. */
     boolean toCopy();
 
     /** Closes the origin. Pending reads get no reply. */

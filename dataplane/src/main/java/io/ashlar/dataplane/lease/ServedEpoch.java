@@ -1,11 +1,13 @@
 package io.ashlar.dataplane.lease;
 
+import io.ashlar.common.block.Blocks;
 import io.ashlar.common.crypt.BlockCipher;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.coordinator.ByteAccess;
 import io.ashlar.dataplane.coordinator.CoordinatorPort;
+import io.ashlar.dataplane.coordinator.DeletedVolumeTrim;
 import io.ashlar.dataplane.coordinator.Liveness;
 import io.ashlar.dataplane.coordinator.Note;
 import io.ashlar.dataplane.coordinator.OriginCopy;
@@ -20,10 +22,13 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.UnreadableRange;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -32,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -76,12 +82,16 @@ public final class ServedEpoch {
     private final Optional<RateLimit> limit;
     private final IsolationTimer isolation = new IsolationTimer();
     private final Set<Attachment> attachments = new LinkedHashSet<>();
+    private final ClientLocality locality;
 
     /** The mirrors whose replies are routed to this epoch. */
     private final Set<MirrorId> mirrors = new HashSet<>();
 
     /** The location of each mirror. */
     private final Map<MirrorId, LocationRow> locations = new HashMap<>();
+
+    /** Present once the volume is known to be deleted and not yet trimmed. */
+    private Optional<DeletedVolumeTrim> trim = Optional.empty();
 
     /** Whether the takeover has completed. It stays set after the epoch ends. */
     private boolean served;
@@ -97,6 +107,9 @@ public final class ServedEpoch {
      * copied.
      */
     private boolean reportingCopy;
+
+    /** Whether the log last said that writes wait for copies. */
+    private boolean writesWait;
 
     /** When the volume last had a client or background work. */
     private long neededAt;
@@ -114,8 +127,10 @@ public final class ServedEpoch {
         Local local = context.local();
         long now = context.now();
         row = view.volume();
+        locality = new ClientLocality(local.server());
         copies = new CopyClaim(local.copies(), now);
         cloneParent = row.origin().map(context.port()::open).map(CloneParent::new);
+        cloneParent.ifPresent(parent -> parent.replanned(view));
         coordinator =
                 new VolumeCoordinator(
                         local.cluster(),
@@ -142,6 +157,11 @@ public final class ServedEpoch {
         return owner.name();
     }
 
+    /** Returns the publications that are valid in this epoch. */
+    Publications publications() {
+        return row.publications();
+    }
+
     /** Returns the epoch number. */
     public long number() {
         return coordinator.epoch();
@@ -159,8 +179,32 @@ public final class ServedEpoch {
 
     /** Returns a metrics sample of the volume with this redundancy. */
     public VolumeReading reading(Redundancy redundancy) {
+        long flattening = cloneParent.map(CloneParent::blocksToCopy).orElse(0L);
         return VolumeReading.of(
-                serving(), number(), redundancy, limit.map(RateLimit::throttledNanos).orElse(0L));
+                serving(),
+                number(),
+                redundancy.plusBlocksToCopy(flattening),
+                limit.map(RateLimit::throttledNanos).orElse(0L));
+    }
+
+    /** Returns the data that keeps a resync or the copy of the origin from finishing. */
+    public List<UnreadableRange> unreadable() {
+        List<UnreadableRange> ranges = new ArrayList<>();
+        coordinator.unreadableBlocks().forEach(block -> ranges.add(range(block, 1, false)));
+        cloneParent.ifPresent(parent ->
+                parent.unreadablePage()
+                        .ifPresent(page ->
+                                ranges.add(range(page * Blocks.PER_PAGE, Blocks.PER_PAGE, true))));
+        return ranges;
+    }
+
+    private UnreadableRange range(long firstBlock, long blocks, boolean inherited) {
+        long offset = firstBlock << Blocks.SHIFT;
+        return new UnreadableRange(
+                volume(),
+                offset,
+                Math.min(blocks << Blocks.SHIFT, row.sizeBytes() - offset),
+                inherited);
     }
 
     /** Whether a resync or a repair made progress in this epoch, or none was needed. */
@@ -175,10 +219,29 @@ public final class ServedEpoch {
 
     // ---- clients ----
 
-    /** Attaches a client. Call it only while {@link #serving} is true. */
-    Route attach() {
-        Attachment attachment = new Attachment(context, row, bytes, limit, this::detached);
+    ClientLocality locality() {
+        return locality;
+    }
+
+    /** Returns this lease if it should move to the server of its clients now. */
+    Optional<MisplacedLease> misplaced(long delay, Predicate<ServerId> inService) {
+        return locality.target(delay, inService, context.now())
+                .filter(_ -> !coordinator.takingSnapshots())
+                .map(target -> new MisplacedLease(row, number(), target, coordinator.servers()));
+    }
+
+    /** Attaches a client of the given server. Call it only while {@link #serving} is true. */
+    Route attach(ServerId through) {
+        Attachment attachment =
+                new Attachment(
+                        context,
+                        row,
+                        bytes,
+                        coordinator.minimumCopies(),
+                        limit,
+                        gone -> detached(gone, through));
         attachments.add(attachment);
+        locality.attached(through, context.now());
         return new Route(
                 watcher.attached(this, attachment),
                 context.local().server(),
@@ -188,8 +251,10 @@ public final class ServedEpoch {
                 Admission.of(row.publications()));
     }
 
-    private void detached(Attachment attachment) {
-        attachments.remove(attachment);
+    private void detached(Attachment attachment, ServerId through) {
+        if (attachments.remove(attachment)) {
+            locality.detached(through, context.now());
+        }
         neededAt = context.now();
     }
 
@@ -211,6 +276,7 @@ public final class ServedEpoch {
 
     void begin(VolumeView view) {
         watcher.began(this);
+        trimIfDeleted(view);
         connect(view, Set.of());
     }
 
@@ -218,7 +284,7 @@ public final class ServedEpoch {
         view.extents().forEach(extent -> mirrors.addAll(extent.mirrors()));
         locations.putAll(view.locations());
         mirrors.forEach(mirror -> context.receivers().put(mirror, this::received));
-        for (ServerId server : List.copyOf(coordinator.servers())) {
+        for (ServerId server : coordinator.servers()) {
             if (!known.contains(server)) {
                 link(server, context.isSelf(server) || context.port().want(server));
             }
@@ -269,7 +335,7 @@ public final class ServedEpoch {
 
     void replanned(VolumeView view) {
         if (view.volume().origin().isPresent()) {
-            cloneParent.ifPresent(CloneParent::refresh);
+            cloneParent.ifPresent(parent -> parent.replanned(view));
         } else {
             guarded(this::standAlone);
         }
@@ -278,7 +344,8 @@ public final class ServedEpoch {
             // one.
             stepDown("the volume's size, policy or publications have changed");
         }
-        Set<ServerId> known = new HashSet<>(coordinator.servers());
+        trimIfDeleted(view);
+        Set<ServerId> known = coordinator.servers();
         guarded(() -> coordinator.replanned(view));
         if (!over) {
             connect(view, known);
@@ -302,18 +369,46 @@ public final class ServedEpoch {
         coordinator.tick();
         if (serving()) {
             cloneParent.ifPresent(from -> from.tick(this::copyOfOrigin));
+            logIfWritesWait();
+            trim.ifPresent(DeletedVolumeTrim::tick);
         }
         // A takeover may outlast the idle timeout, so the timeout starts only after it.
-        if (!served || !attachments.isEmpty() || copying() || coordinator.takingSnapshots()) {
+        if (!served
+                || !attachments.isEmpty()
+                || copying()
+                || coordinator.takingSnapshots()
+                || trim.filter(DeletedVolumeTrim::busy).isPresent()) {
             neededAt = context.now();
         } else if (context.now() - neededAt > LINGER_NANOS) {
             stepDown("no client is attached and no background work is left");
         }
     }
 
+    private void logIfWritesWait() {
+        if (writesWait == coordinator.minimumCopies().met()) {
+            writesWait = !writesWait;
+            watcher.happened(
+                    this,
+                    (writesWait
+                                    ? "writes wait: an extent has fewer than %d in-sync copies"
+                                    : "writes resume: every extent has %d in-sync copies")
+                            .formatted(row.policy().minCopies()));
+        }
+    }
+
     /** Whether a resync or a copy of the origin is in progress. */
     private boolean copying() {
         return coordinator.resyncing() || cloneParent.filter(CloneParent::busy).isPresent();
+    }
+
+    private void trimIfDeleted(VolumeView view) {
+        if (trim.isEmpty() && view.volume().needsTrim()) {
+            Runnable report = () -> submit(new Command.RecordTrimmed(volume()), _ -> {});
+            trim =
+                    Optional.of(
+                            new DeletedVolumeTrim(
+                                    coordinator, row.sizeBytes(), context::now, report));
+        }
     }
 
     private OriginCopy copyOfOrigin() {

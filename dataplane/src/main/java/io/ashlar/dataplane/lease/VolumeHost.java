@@ -10,9 +10,11 @@ import io.ashlar.dataplane.forward.UnflushedWrites;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.VolumeView;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Manages one volume's lease on this server. It acquires the lease when a client attaches or a
@@ -22,6 +24,12 @@ import java.util.Optional;
  */
 public final class VolumeHost {
 
+    /** Limits the backoff after failed handovers to 64 times the delay. */
+    private static final int MAX_FAILED_HANDOVERS = 6;
+
+    /** A client that is attaching through the given server. */
+    private record Waiter(ServerId through, Reply<Route> reply) {}
+
     private final VolumeId id;
     private final LeaseContext context;
     private final LeaseWatcher watcher;
@@ -29,7 +37,7 @@ public final class VolumeHost {
     private final MaintenanceBackoff maintenanceBackoff = new MaintenanceBackoff();
 
     /** Clients that wait for a lease grant, a takeover or the end of a handover. */
-    private final List<Reply<Route>> waiting = new ArrayList<>();
+    private final List<Waiter> waiting = new ArrayList<>();
 
     /** The name for messages; the id until the volume's rows have been read. */
     private String name;
@@ -42,6 +50,12 @@ public final class VolumeHost {
 
     /** Whether a lease request is in flight. Never true during an epoch. */
     private boolean acquiring;
+
+    /** Whether only other servers asked for the current epoch, as in a handover to this one. */
+    private boolean receivedHandover;
+
+    /** The number of consecutive handovers from this server that no successor confirmed. */
+    private int failedHandovers;
 
     /** The highest epoch that was granted to this process. */
     private long usedEpoch;
@@ -97,20 +111,29 @@ public final class VolumeHost {
      * otherwise.
      */
     public void attach(Reply<Route> reply) {
+        attach(context.local().server(), reply);
+    }
+
+    /** Opens the volume for a client of the given server. */
+    void attach(ServerId through, Reply<Route> reply) {
         maintenanceOnly = false;
         if (deleted) {
             reply.failed(ErrorCode.NOT_FOUND, "volume '" + name + "' was deleted");
         } else if (serving()) {
-            reply.done(epoch.orElseThrow().attach());
+            reply.done(epoch.orElseThrow().attach(through));
         } else {
-            waiting.add(reply);
+            waiting.add(new Waiter(through, reply));
             acquire();
         }
     }
 
+    private void attachWaiting() {
+        takeWaiting().forEach(waiter -> attach(waiter.through(), waiter.reply()));
+    }
+
     /** Forgets a client that no longer waits for {@link #attach}. */
     void withdraw(Reply<Route> reply) {
-        waiting.remove(reply);
+        waiting.remove(new Waiter(context.local().server(), reply));
     }
 
     /**
@@ -170,17 +193,20 @@ public final class VolumeHost {
     }
 
     private void fail(ErrorCode code, String message) {
-        takeWaiting().forEach(reply -> reply.failed(code, message));
+        takeWaiting().forEach(waiter -> waiter.reply().failed(code, message));
     }
 
-    private List<Reply<Route>> takeWaiting() {
-        List<Reply<Route>> taken = List.copyOf(waiting);
+    private List<Waiter> takeWaiting() {
+        List<Waiter> taken = List.copyOf(waiting);
         waiting.clear();
         return taken;
     }
 
     private void coordinate(long granted, VolumeView view) {
         usedEpoch = granted;
+        receivedHandover =
+                !waiting.isEmpty()
+                        && waiting.stream().noneMatch(waiter -> context.isSelf(waiter.through()));
         name = view.volume().name();
         deleted = view.volume().deleted();
         BlockCipher cipher;
@@ -217,7 +243,7 @@ public final class VolumeHost {
         }
         deleted = view.volume().deleted();
         if (deleted) {
-            takeWaiting().forEach(this::attach); // which rejects them
+            attachWaiting(); // which rejects them
             current.loseAttachments();
         }
         current.replanned(view);
@@ -245,7 +271,28 @@ public final class VolumeHost {
         }
     }
 
+    /**
+     * Returns the lease if it should follow its clients. Each failed handover doubles the delay.
+     */
+    Optional<MisplacedLease> misplaced(Duration delay, Predicate<ServerId> inService) {
+        return serving() && handover.isEmpty()
+                ? epoch.orElseThrow().misplaced(delay.toNanos() << failedHandovers, inService)
+                : Optional.empty();
+    }
+
+    /** Hands the volume over to the server of its clients, if they are still there. */
+    public void followClients(MisplacedLease lease) {
+        if (epoch.flatMap(current -> current.locality().onlyServer())
+                .equals(Optional.of(lease.target()))) {
+            handOver(lease.epoch(), lease.target());
+        }
+    }
+
     private void handedOver() {
+        failedHandovers =
+                handover.orElseThrow().succeeded()
+                        ? 0
+                        : Math.min(failedHandovers + 1, MAX_FAILED_HANDOVERS);
         handover = Optional.empty();
         fail(ErrorCode.HELD, "volume '" + name + "' is handed over to another server");
     }
@@ -259,8 +306,12 @@ public final class VolumeHost {
 
         @Override
         public void serves() {
+            if (receivedHandover) {
+                epoch.orElseThrow().locality().handedOver(context.now());
+            }
+
             // Attach each separately: the first client's requests may end the epoch.
-            takeWaiting().forEach(VolumeHost.this::attach);
+            attachWaiting();
         }
 
         @Override

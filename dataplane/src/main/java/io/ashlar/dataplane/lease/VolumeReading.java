@@ -11,7 +11,7 @@ public record VolumeReading(
         @Meaning("Mirrors that each extent should have.") int mirrorsWanted,
         @Meaning("In-sync mirrors of the extent that has the fewest.") int mirrorsInSync,
         @Meaning("Mirrors that are missing, over all extents.") int mirrorsMissing,
-        @Meaning("Bytes that resyncs still have to copy.") long resyncLeftBytes,
+        @Meaning("Bytes that resyncs and flattening still have to copy.") long resyncLeftBytes,
         @Meaning("How long the oldest change has waited for a mirror.") double mirrorLagSeconds,
         @Meaning("Total time for which the volume's limits have throttled its clients.")
                 double limitedSeconds) {

@@ -39,7 +39,10 @@ public sealed interface ForwardRequest {
     record Zero(long id, long offset, long length, boolean mayTrim, boolean fua)
             implements ForwardRequest {}
 
-    /** Deallocates a range. */
+    /**
+     * Deallocates a range. With a length of 0, it only asks whether the volume accepts changes;
+     * that is sent only to a lease holder that has refused one.
+     */
     record Trim(long id, long offset, long length, boolean fua) implements ForwardRequest {}
 
     /** Makes every acknowledged write durable. */

@@ -20,6 +20,9 @@ import java.util.concurrent.atomic.AtomicLong;
  *       than its private allowance may use the reserve for one request at a time. A request gets at
  *       most half of what is left of the reserve, so the reserve never runs out completely.
  * </ul>
+ *
+ * <p>Writes to a volume with too few copies wait without a time limit. Their bytes therefore move
+ * to a separate waiting share of twice the capacity.
  */
 final class ByteBudget {
 
@@ -29,6 +32,7 @@ final class ByteBudget {
     private final Counter held;
     private final AtomicLong used = new AtomicLong();
     private final AtomicLong spareUsed = new AtomicLong();
+    private final AtomicLong waitingUsed = new AtomicLong();
     private final List<BytePool> pools = new CopyOnWriteArrayList<>();
     private final ConcurrentLinkedQueue<BytePool> waiters = new ConcurrentLinkedQueue<>();
 
@@ -105,6 +109,34 @@ final class ByteBudget {
     void giveSpare(long bytes) {
         spareUsed.addAndGet(-bytes);
         wakeSpareWaiter();
+    }
+
+    /** Takes bytes from the waiting share for requests that were already admitted. */
+    boolean takeWaiting(long bytes) {
+        return takeWaiting(bytes, 2 * capacity);
+    }
+
+    /**
+     * Takes bytes from the waiting share for a new request. It may use only the first half, so that
+     * the rest remains for connections whose writes start to wait later.
+     */
+    boolean takeWaitingForNew(long bytes) {
+        return takeWaiting(bytes, capacity);
+    }
+
+    private boolean takeWaiting(long bytes, long limit) {
+        long before = waitingUsed.getAndUpdate(now -> now + bytes <= limit ? now + bytes : now);
+        if (before + bytes > limit) {
+            return false;
+        }
+        count(bytes);
+        return true;
+    }
+
+    /** Releases bytes back to the waiting share. */
+    void giveWaiting(long bytes) {
+        waitingUsed.addAndGet(-bytes);
+        count(-bytes);
     }
 
     /** Wakes all waiting pools, because the spare share is not granted in queue order. */

@@ -96,6 +96,11 @@ final class BytePool {
         }
     }
 
+    /** Returns the server's budget. */
+    ByteBudget budget() {
+        return budget;
+    }
+
     /** Removes a window from the queue. */
     void forget(Window window) {
         if (waiting.remove(window)) {

@@ -19,7 +19,8 @@ import java.time.Duration;
  * @param requests the most requests in flight on one connection; further ones wait in the socket
  * @param connectionBytes the most payload bytes in flight on one connection; at least the size of
  *     the longest request
- * @param serverBytes the most payload bytes in flight on all connections together
+ * @param serverBytes the most payload bytes in flight on all connections together. Writes that wait
+ *     for copies may hold twice as many in addition
  * @param ownBytes the payload bytes that each connection may always hold; they do not count towards
  *     {@code serverBytes}
  * @param spareBytes the size of a reserve in addition to {@code serverBytes}. A connection that

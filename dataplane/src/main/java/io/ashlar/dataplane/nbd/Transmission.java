@@ -283,11 +283,11 @@ final class Transmission implements BytePool.Holder {
     }
 
     private boolean admit() {
-        if (throttled) {
+        if (throttled && !window.resuming()) {
             window.leave(); // do not block the pool's queue while throttled
             return false;
         }
-        if (!window.take(cost)) {
+        if (!window.take(cost, window.suspended() && waitsForWrites(reader.header()))) {
             return false;
         }
         parked = false;
@@ -307,6 +307,11 @@ final class Transmission implements BytePool.Holder {
             reader.skip(payload);
         }
         return true;
+    }
+
+    /** Whether a request is a write, or would be deferred until earlier writes complete. */
+    private boolean waitsForWrites(RequestHeader request) {
+        return request.is(Command.WRITE) || !deferred.isEmpty() || !share.admits(request);
     }
 
     private void execute(RequestHeader read, byte[] payload) {

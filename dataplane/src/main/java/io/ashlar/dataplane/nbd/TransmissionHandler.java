@@ -37,6 +37,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
     private final Channel channel;
     private final AttachedVolume volume;
     private final InputBuffer input;
+    private final Window window;
     private final Outbox outbox;
     private final Transmission transmission;
     private final AccessRules.Client client;
@@ -54,7 +55,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
     private Optional<Future<?>> socketCheck = Optional.empty();
     private Optional<UnprocessedRequests> unprocessed = Optional.empty();
 
-    /** The resend that is waiting for the close probe. */
+    /** The resend that is waiting for buffer space or for the close probe. */
     private Optional<Runnable> resend = Optional.empty();
 
     private boolean inputClosed;
@@ -87,8 +88,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
         this.probe = new CloseProbe(volume.loop(), socket, this::beginReply, this::probed);
         this.checkInterval = ClientSocket.interval(limits.silence());
         this.wakefulness = service.wakefulness(volume.loop());
-        Window window =
-                new Window(limits.requests(), limits.connectionBytes(), pool, this::pumpSoon);
+        this.window = new Window(limits.requests(), limits.connectionBytes(), pool, this::pumpSoon);
         this.outbox = new Outbox(channel, window, this::drain);
         FairShare share =
                 new FairShare(
@@ -119,6 +119,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
         clients.attached(client.address());
         volume.onLost(() -> drop("volume '" + volume.info().name() + "' is served elsewhere"));
         volume.onRollCall(this::leaveIfClosed);
+        volume.onWritesWait(window::suspend);
         volume.onResend(this::resendIfPresent);
         volume.onRest(this::throttle);
         wakefulness.onWaking(onWaking);
@@ -167,6 +168,8 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
             abort("the client's machine no longer responds");
         } else if (socket.broken()) {
             abort("the connection is broken");
+        } else {
+            window.retrySuspend();
         }
     }
 
@@ -191,7 +194,9 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
 
     private void resendIfPresent(Runnable step) {
         resend = Optional.of(step);
-        if (present()) {
+        if (!window.resume()) {
+            watchForStalls();
+        } else if (present()) {
             resend = Optional.empty();
             step.run();
         }
@@ -376,9 +381,9 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
         var _ = channel.close();
     }
 
-    /** Checks periodically for stalled connections while a request is parked. */
+    /** Checks periodically for stalled connections while this one waits for buffer space. */
     private void watchForStalls() {
-        if (!stallScheduled && transmission.parked()) {
+        if (!stallScheduled && waitsForSpace()) {
             stallScheduled = true;
             var _ =
                     channel.eventLoop()
@@ -386,9 +391,13 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
         }
     }
 
+    private boolean waitsForSpace() {
+        return transmission.parked() || (window.resuming() && !detached);
+    }
+
     private void dropStalled() {
         stallScheduled = false;
-        if (transmission.parked()) {
+        if (waitsForSpace()) {
             pool.dropStalled(System.nanoTime(), stallNanos);
             watchForStalls();
         }
@@ -412,6 +421,9 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
             wake();
         }
         transmission.pump();
+        if (window.resuming() && !detached) {
+            resend.ifPresent(this::resendIfPresent);
+        }
     }
 
     private void flushNow() {

@@ -4,8 +4,17 @@ package io.ashlar.dataplane.nbd;
  * Limits the requests and payload bytes in flight on one connection. A request counts as in flight
  * from the arrival of its header until the socket has accepted its reply. While the window is full
  * the socket is not read, so TCP flow control slows the client. Confined to the connection's loop.
+ *
+ * <p>While the connection's writes wait for copies, the window is suspended: its bytes count
+ * against the budget's waiting share, so that other connections can use the budget.
  */
 final class Window {
+
+    private enum State {
+        ACTIVE,
+        SUSPENDED,
+        RESUMING
+    }
 
     private final int maxRequests;
     private final long maxBytes;
@@ -15,6 +24,14 @@ final class Window {
     private int requests;
     private long bytes;
     private long spare;
+
+    /** The part of {@code bytes} that is in the waiting share. */
+    private long waiting;
+
+    /** Whether the waiting share was too full at the latest {@link #suspend}. */
+    private boolean shareWasFull;
+
+    private State state = State.ACTIVE;
     private boolean refused;
     private boolean closed;
 
@@ -31,8 +48,21 @@ final class Window {
 
     /** Reserves space for one request. If there is none, the connection is woken later. */
     boolean take(long cost) {
-        boolean fits = requests < maxRequests && (bytes == 0 || bytes + cost <= maxBytes);
-        if (!fits || !pool.take(this, bytes, cost)) {
+        return take(cost, false);
+    }
+
+    /**
+     * Reserves space for one request.
+     *
+     * @param willWait whether the window is suspended, and the request cannot complete before it
+     *     resumes
+     */
+    boolean take(long cost, boolean willWait) {
+        boolean fits =
+                state != State.RESUMING
+                        && requests < maxRequests
+                        && (bytes == 0 || bytes + cost <= maxBytes);
+        if (!fits || !(willWait ? takeWaiting(cost) : pool.take(this, held(), cost))) {
             refused = true;
             return false;
         }
@@ -40,6 +70,77 @@ final class Window {
         requests++;
         bytes += cost;
         return true;
+    }
+
+    private boolean takeWaiting(long cost) {
+        if (pool.budget().shared(held(), cost) == 0) {
+            return pool.take(this, held(), cost);
+        }
+        pool.forget(this);
+        if (!pool.budget().takeWaitingForNew(held() + cost)) {
+            return false;
+        }
+        leaveBudget();
+        waiting += cost;
+        return true;
+    }
+
+    /**
+     * Moves the bytes in flight to the waiting share. They stay in the budget if that share is
+     * full.
+     */
+    void suspend() {
+        if (state == State.RESUMING || closed) {
+            return;
+        }
+        state = State.SUSPENDED;
+        shareWasFull = !pool.budget().takeWaiting(held());
+        if (!shareWasFull) {
+            leaveBudget();
+        }
+        if (refused) {
+            wake();
+        }
+    }
+
+    /** Repeats a {@link #suspend} that found the waiting share full. Call it periodically. */
+    void retrySuspend() {
+        if (suspended() && shareWasFull) {
+            suspend();
+        }
+    }
+
+    private void leaveBudget() {
+        long moved = held();
+        waiting = bytes;
+        pool.give(this, 0, moved);
+    }
+
+    /**
+     * Moves the bytes back to the budget, which limits what the server sends to the mirrors. If
+     * they are not free, the window admits no request, and is woken when the call may be repeated.
+     */
+    boolean resume() {
+        if (state == State.ACTIVE) {
+            return true;
+        }
+        state = State.RESUMING;
+        if (!pool.take(this, held(), waiting)) {
+            return false;
+        }
+        pool.budget().giveWaiting(waiting);
+        waiting = 0;
+        state = State.ACTIVE;
+        wake();
+        return true;
+    }
+
+    boolean suspended() {
+        return state == State.SUSPENDED;
+    }
+
+    boolean resuming() {
+        return state == State.RESUMING;
     }
 
     /** Releases the space of one request. */
@@ -53,8 +154,13 @@ final class Window {
             return;
         }
         requests -= count;
+        long ofWaiting = Math.max(0, cost - held());
         bytes -= cost;
-        pool.give(this, bytes, cost);
+        if (ofWaiting > 0) {
+            waiting -= ofWaiting;
+            pool.budget().giveWaiting(ofWaiting);
+        }
+        pool.give(this, held(), cost - ofWaiting);
         if (refused) {
             wake();
         }
@@ -66,9 +172,9 @@ final class Window {
         closed = true;
     }
 
-    /** Returns the payload bytes in flight. */
+    /** Returns the payload bytes in flight, except those in the waiting share. */
     long held() {
-        return bytes;
+        return bytes - waiting;
     }
 
     /** Records that {@code count} of its bytes came from the spare share. */

@@ -70,7 +70,7 @@ final class Heartbeat {
     }
 
     private void schedule() {
-        long pause = pace.pauseNanos();
+        long pause = pace.delayNanos(System.nanoTime());
         next = loop.map(on -> on.schedule(this::beat, pause, TimeUnit.NANOSECONDS));
     }
 

@@ -14,8 +14,8 @@ import java.util.Optional;
  *     maxBackoff}
  * @param maxOutboundBytes the most bytes that one link may queue for sending; a link that exceeds
  *     this is closed. At least 2 MiB, so that any frame fits
- * @param maxAccepted the most connections that a listener keeps open; further ones are closed
- *     immediately
+ * @param maxAccepted the most connections that a listener keeps open, in addition to those of
+ *     {@link PeerListener#expectServers}; further ones are closed immediately
  * @param silence how long the connecting side may receive nothing before it closes the link; the
  *     accepting side waits twice as long. At least 4 ms
  * @param tls the TLS contexts; empty for plain TCP

@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.net;
 
 import com.codahale.metrics.Counter;
+import com.codahale.metrics.Meter;
 import com.codahale.metrics.MetricRegistry;
 import io.ashlar.common.error.ErrorCode;
 import java.net.InetSocketAddress;
@@ -32,6 +33,7 @@ public final class LinkMetrics {
     private final Counter up;
     private final Counter overflowed;
     private final Counter silent;
+    private final Meter overLimit;
 
     /** When each of the last {@link #REMEMBERED} distinct warnings was logged. */
     private final Map<String, Long> loggedAt = new LinkedHashMap<>();
@@ -49,6 +51,7 @@ public final class LinkMetrics {
         up = registry.counter("net.links.up");
         overflowed = registry.counter("net.links.overflowed");
         silent = registry.counter("net.links.silent");
+        overLimit = registry.meter("net.links.over.limit");
     }
 
     void received(int frames, long bytes) {
@@ -71,6 +74,11 @@ public final class LinkMetrics {
 
     void overflowed() {
         overflowed.inc();
+    }
+
+    /** Counts a connection that the listener closed because it has too many. */
+    void overLimit() {
+        overLimit.mark();
     }
 
     /** Counts a link that was closed by its heartbeat timeout. */

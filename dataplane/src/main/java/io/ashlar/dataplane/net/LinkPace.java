@@ -27,6 +27,9 @@ final class LinkPace {
     private long beatAt;
     private long quietBeats;
 
+    /** Whether the last interval had a stall or no reply, so that the next one may be the last. */
+    private boolean overdue;
+
     /**
      * Starts as if data had just been received.
      *
@@ -43,6 +46,7 @@ final class LinkPace {
     void restart(long now) {
         heardAt = now;
         beatAt = now;
+        overdue = false;
     }
 
     void heard(long now) {
@@ -71,15 +75,28 @@ final class LinkPace {
         boolean heard = heardAt - beatAt > 0;
         boolean wasIdle = isIdle();
         beatAt = now;
+        overdue = stalled || !heard;
         if (heard) {
             quietBeats++;
         } else if (wasIdle) {
-            quietBeats = 0; // the PING may have left late: allow one more short interval
+            // The PING may have left late: allow one more short interval. A reply makes the link
+            // idle again, so that an overloaded server does not get four times as many PINGs.
+            quietBeats = QUIET_BEATS - 1;
         }
         return !wasIdle && !stalled && now - heardAt > timeoutNanos;
     }
 
-    /** Returns the time until the next heartbeat. */
+    /**
+     * Returns the time until the next heartbeat. That is up to half an interval early, on a common
+     * grid, so that the links of one loop share their wakeups. A reply that is overdue gets the
+     * full interval.
+     */
+    long delayNanos(long now) {
+        long interval = pauseNanos();
+        return overdue ? interval : interval - Math.floorMod(now, interval / 2);
+    }
+
+    /** Returns the heartbeat interval. */
     long pauseNanos() {
         return isIdle() ? timeoutNanos : timeoutNanos / BEATS;
     }

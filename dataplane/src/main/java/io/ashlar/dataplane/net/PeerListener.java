@@ -28,12 +28,19 @@ import java.util.function.IntFunction;
  */
 public final class PeerListener implements AutoCloseable {
 
+    /**
+     * The most connections that one server opens to another: a link and a probe for each of 64
+     * shards, and a reachability check.
+     */
+    private static final int MAX_PER_SERVER = 2 * 64 + 1;
+
     private final Endpoint endpoint;
     private final IntFunction<EventLoop> home;
     private final LinkHandler<FromPeer, ToPeer> handler;
     private final ChannelGroup accepted =
             new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final Channel server;
+    private volatile int maxAccepted;
 
     /**
      * A dedicated loop that accepts connections, reads hellos and answers liveness probes, so that
@@ -48,6 +55,7 @@ public final class PeerListener implements AutoCloseable {
             IntFunction<EventLoop> home,
             LinkHandler<FromPeer, ToPeer> handler) {
         this.endpoint = endpoint;
+        this.maxAccepted = endpoint.config().maxAccepted();
         this.acceptor = Transport.of(loops).plainLoops(1);
         this.home = shard -> shard == PeerTarget.PROBE ? acceptor.next() : home.apply(shard);
         this.handler = handler;
@@ -93,13 +101,24 @@ public final class PeerListener implements AutoCloseable {
         return new PeerListener(address, endpoint, loops, home, handler);
     }
 
+    /**
+     * Raises the connection limit by what this many other servers can need. The configured limit
+     * remains as a reserve for servers that are not known yet, and for broken connections that have
+     * not timed out.
+     */
+    public void expectServers(int count) {
+        maxAccepted = endpoint.config().maxAccepted() + count * MAX_PER_SERVER;
+    }
+
     private void accept(Channel channel) {
-        if (accepted.size() >= endpoint.config().maxAccepted()) {
+        int limit = maxAccepted;
+        if (accepted.size() >= limit) {
+            endpoint.metrics().overLimit();
             endpoint.metrics()
                     .refused(
                             channel.remoteAddress(),
                             ErrorCode.UNAVAILABLE,
-                            "more than " + endpoint.config().maxAccepted() + " connections");
+                            "more than " + limit + " connections");
             var _ = channel.close();
             return;
         }

@@ -16,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,15 +29,22 @@ final class AddressBook implements PeerDialer {
     private final Endpoint endpoint;
     private final Map<ServerId, HostPort> addresses = new HashMap<>();
     private List<ServerRow> known = List.of();
+    private IntConsumer serverCount = _ -> {};
     private final Set<Dial> dials = new LinkedHashSet<>();
 
     AddressBook(Endpoint endpoint) {
         this.endpoint = endpoint;
     }
 
+    /** Sets the receiver of the number of servers, which is called at each update. */
+    synchronized void onUpdate(IntConsumer receiver) {
+        serverCount = receiver;
+    }
+
     /** Takes a new copy of the {@code servers} table. */
     synchronized void update(List<ServerRow> servers) {
         known = List.copyOf(servers);
+        serverCount.accept(servers.size());
         for (ServerRow row : servers) {
             HostPort before = addresses.put(row.id(), row.peerAddress());
             if (!row.peerAddress().equals(before)) {

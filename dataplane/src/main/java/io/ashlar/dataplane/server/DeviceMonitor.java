@@ -1,12 +1,18 @@
 package io.ashlar.dataplane.server;
 
 import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.metrics.Latency;
 import io.ashlar.dataplane.store.log.DeviceUse;
 import io.ashlar.dataplane.store.log.LogStore;
+import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,13 +39,22 @@ final class DeviceMonitor {
      */
     private static final long UNRESPONSIVE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /**
+     * The sample of mirror sizes changes after this many polls, so that the balancer sees each
+     * sample.
+     */
+    private static final int POLLS_PER_SAMPLE = 5;
+
     private final LogStore store;
     private final Path directory;
     private final ScrubMetrics scrub;
     private volatile @Nullable DeviceUse last;
+    private volatile Map<MirrorId, Long> mirrorSizes = Map.of();
     private volatile long asked;
     private volatile boolean answered = true;
+    private volatile boolean slow;
     private boolean full;
+    private long polls;
 
     DeviceMonitor(LogStore store, Path directory, ScrubMetrics scrub) {
         this.store = store;
@@ -52,15 +67,24 @@ final class DeviceMonitor {
         return directory.toString();
     }
 
-    /** Requests the usage unless a request is pending. Called periodically by one thread. */
-    void poll() {
+    /**
+     * Requests the usage unless a request is pending, and probes a slow device. Called periodically
+     * by one thread.
+     */
+    void poll(Set<DeviceId> slowDevices) {
+        slow = slowDevices.contains(store.device());
         if (answered) {
             answered = false;
             asked = System.nanoTime();
+            store.mirrorSizes(sizes -> mirrorSizes = sizes);
             store.use(use -> {
                 last = use;
                 answered = true;
             });
+        }
+        polls++;
+        if (slow) {
+            store.probe();
         }
         logIfFull(store.roomBytes());
     }
@@ -77,12 +101,25 @@ final class DeviceMonitor {
         }
     }
 
+    /** Returns the disk's latency since the previous call. Thread-safe. */
+    ServerLoad.DeviceLatency takeLatency() {
+        return store.takeLatency();
+    }
+
     /** Returns the used and free space, or empty until the first poll is answered. Thread-safe. */
     Optional<ServerReport.DeviceSpace> space() {
         return Optional.ofNullable(last)
                 .map(use ->
                         new ServerReport.DeviceSpace(
                                 store.device(), use.liveBytes(), store.roomBytes()));
+    }
+
+    /**
+     * Returns the sizes of at most {@code most} mirrors, as of the last poll. Call on the polling
+     * thread.
+     */
+    List<ServerLoad.MirrorSize> sampleMirrors(int most) {
+        return MirrorSample.of(mirrorSizes, most, polls / POLLS_PER_SAMPLE);
     }
 
     /** Returns the device's metrics. Thread-safe. */
@@ -98,6 +135,7 @@ final class DeviceMonitor {
                 store.directBytes(),
                 use.syncs(),
                 store.failure().isPresent(),
+                slow,
                 silent > UNRESPONSIVE_NANOS ? silent / 1e9 : 0,
                 scrub.ageSeconds(System.currentTimeMillis()),
                 scrub.badBlocks());

@@ -14,6 +14,7 @@ record DeviceReading(
         @Meaning("How long each sync of the log took.") Latency.Counted sync,
         @Meaning("Whether the device has failed. Its mirrors are then rebuilt elsewhere.")
                 boolean failed,
+        @Meaning("Whether the device is much slower than the others of its class.") boolean slow,
         @Meaning("How long the device's thread has been unresponsive; 0 if it responds.")
                 double silentSeconds,
         @Meaning("Time since the last complete scrub ended; NaN if none has.")

@@ -13,6 +13,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.VolumeRow;
 import java.time.Duration;
 import java.util.HashSet;
@@ -55,6 +56,7 @@ final class Maintenance {
     private long mirrorsGone = -1;
     private long nextList = System.nanoTime();
     private int devicesListed;
+    private volatile Set<DeviceId> slow = Set.of();
 
     Maintenance(
             ServerId self,
@@ -90,9 +92,17 @@ final class Maintenance {
         }
     }
 
-    /** Refreshes the addresses of the other servers if they may have changed. */
+    /**
+     * Refreshes the addresses of the other servers, and the set of slow devices, if they may have
+     * changed.
+     */
     void readAddresses() {
         servers.ifChanged(this::listServers);
+    }
+
+    /** Returns the cluster's slow devices, as last read. Thread-safe. */
+    Set<DeviceId> slowDevices() {
+        return slow;
     }
 
     /** Returns whether {@link #readAddresses} would send a query. Call on the same thread. */
@@ -103,6 +113,10 @@ final class Maintenance {
     private boolean listServers() {
         if (client.ask(new Query.ListServers()) instanceof Answer.Servers found) {
             addresses.update(found.servers());
+            slow = DeviceRow.slowIds(found.devices());
+            for (Shard shard : shards) {
+                shard.execute(() -> shard.avoidForReads(slow));
+            }
             return true;
         }
         return false;

@@ -276,6 +276,11 @@ final class OpenDevices implements AutoCloseable {
                 });
     }
 
+    /** Returns the configuration of an open device. */
+    synchronized ServerConfig.OneDevice config(DeviceStore store) {
+        return Optional.ofNullable(sources.get(store.device())).orElseThrow().device;
+    }
+
     /** Returns the directory of an open device. */
     Path directory(DeviceStore store) {
         return Optional.ofNullable(directories.get(store.device())).orElseThrow();

@@ -17,8 +17,15 @@ import java.util.Optional;
  * @param nbd whether NBD clients on TCP use TLS; clients on the unix socket never do
  * @param access the rules for what each client may do with each volume
  * @param keys the master keys for encrypted volumes
+ * @param peerName the DNS name that other servers' certificates must have; if empty, the host that
+ *     each advertises
  */
-public record Security(Optional<TlsFiles> tls, TlsMode nbd, AccessRules access, MasterKeys keys) {
+public record Security(
+        Optional<TlsFiles> tls,
+        TlsMode nbd,
+        AccessRules access,
+        MasterKeys keys,
+        Optional<String> peerName) {
 
     /** No TLS and no access rules, for a trusted network. */
     public static final Security NONE =
@@ -29,6 +36,19 @@ public record Security(Optional<TlsFiles> tls, TlsMode nbd, AccessRules access, 
         if (nbd != TlsMode.OFF && tls.isEmpty()) {
             throw new IllegalArgumentException("NBD over TLS needs a certificate: add --tls DIR");
         }
+        if (peerName.isPresent() && tls.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "--peer-tls-name needs a certificate: add --tls DIR");
+        }
+        if (peerName.filter(name -> !name.matches("[A-Za-z0-9][A-Za-z0-9.-]*")).isPresent()) {
+            throw new IllegalArgumentException(
+                    "--peer-tls-name '" + peerName.get() + "' is not a DNS name");
+        }
+    }
+
+    /** Creates settings that check each server's certificate for the host that it advertises. */
+    public Security(Optional<TlsFiles> tls, TlsMode nbd, AccessRules access, MasterKeys keys) {
+        this(tls, nbd, access, keys, Optional.empty());
     }
 
     /** Returns the files that can be reloaded while the server runs. */

@@ -5,6 +5,7 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.message.Timing;
 import io.ashlar.dataplane.store.log.LogOptions;
+import io.ashlar.metadata.model.DeviceClass;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -33,6 +34,8 @@ import java.util.function.Supplier;
  * @param advertised the addresses to advertise instead of the listen addresses
  * @param directWrites whether devices may write large batches with direct I/O
  * @param inlineIo whether event loops may do small device writes on their own threads
+ * @param leaseFollowDelay how long all clients of a volume must be attached through one other
+ *     server before its lease is handed to that server, at most a day; zero for never
  */
 public record ServerConfig(
         ServerId server,
@@ -52,7 +55,8 @@ public record ServerConfig(
         long mapBytes,
         Advertised advertised,
         boolean directWrites,
-        boolean inlineIo) {
+        boolean inlineIo,
+        Duration leaseFollowDelay) {
 
     /** The default resync bandwidth: 512 MiB/s. */
     public static final long DEFAULT_RESYNC = 512L << 20;
@@ -63,7 +67,12 @@ public record ServerConfig(
      */
     public static final long DEFAULT_MAP = 1L << 30;
 
-    /** Creates a configuration with direct writes and inline I/O enabled. */
+    /** The default time after which a lease follows its clients. */
+    public static final Duration DEFAULT_LEASE_FOLLOW_DELAY = Duration.ofSeconds(30);
+
+    /**
+     * Creates a configuration with direct writes, inline I/O, and leases that follow their clients.
+     */
     public ServerConfig(
             ServerId server,
             String zone,
@@ -99,7 +108,8 @@ public record ServerConfig(
                 mapBytes,
                 advertised,
                 true,
-                true);
+                true,
+                DEFAULT_LEASE_FOLLOW_DELAY);
     }
 
     /** Configures a server that advertises the addresses that it listens on. */
@@ -177,8 +187,19 @@ public record ServerConfig(
      * @param size the supplier of the device's capacity. It is called only when the device is
      *     formatted, because the disk may not be mounted before then. Afterwards the device stores
      *     its own capacity
+     * @param deviceClass its class; empty to detect it from the type of the disk
      */
-    public record OneDevice(Path path, Supplier<ByteSize> size) {
+    public record OneDevice(Path path, Supplier<ByteSize> size, Optional<DeviceClass> deviceClass) {
+
+        /** Configures a device whose class is detected. */
+        public OneDevice(Path path, Supplier<ByteSize> size) {
+            this(path, size, Optional.empty());
+        }
+
+        /** Returns a copy with this configured class. */
+        public OneDevice withDeviceClass(Optional<DeviceClass> next) {
+            return new OneDevice(path, size, next);
+        }
 
         /** Configures a device with a fixed capacity. */
         public OneDevice(Path path, ByteSize capacity) {
@@ -205,6 +226,11 @@ public record ServerConfig(
     public ServerConfig {
         devices = List.copyOf(devices);
         nbdAlso = List.copyOf(nbdAlso);
+        if (leaseFollowDelay.isNegative() || leaseFollowDelay.compareTo(Duration.ofDays(1)) > 0) {
+            throw new IllegalArgumentException(
+                    "the lease follow delay must be 0 to 86400 seconds: "
+                            + leaseFollowDelay.toSeconds());
+        }
         if (shards < 1 || shards > 64) {
             throw new IllegalArgumentException("shards must be 1 to 64: " + shards);
         }

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.server;
 
+import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.metrics.Instances;
 import io.ashlar.common.metrics.Metrics;
 import io.ashlar.dataplane.lease.VolumeReading;
@@ -8,11 +9,14 @@ import io.ashlar.dataplane.shard.LoopReading;
 import io.ashlar.dataplane.shard.PeerReading;
 import io.ashlar.dataplane.shard.Shard;
 import io.ashlar.dataplane.shard.ShardReading;
+import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.UnreadableRange;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
@@ -32,6 +36,8 @@ final class ServerMetrics {
     private final List<DeviceMonitor> devices = new CopyOnWriteArrayList<>();
     private final Instances<VolumeReading> volumes;
     private final Instances<PeerReading> peers;
+    private volatile List<ServerLoad.MirrorSize> mirrorSizes = List.of();
+    private volatile List<UnreadableRange> unreadable = List.of();
 
     ServerMetrics(
             Metrics metrics, List<Shard> shards, Supplier<Map<String, ClientTotals>> clients) {
@@ -69,9 +75,33 @@ final class ServerMetrics {
         return devices.stream().flatMap(device -> device.space().stream()).toList();
     }
 
+    /** Returns the latency of each device that has completed a request since the previous call. */
+    List<ServerLoad.DeviceLatency> takeLatencies() {
+        return devices.stream()
+                .map(DeviceMonitor::takeLatency)
+                .filter(latency -> latency.reads() + latency.writes() > 0)
+                .toList();
+    }
+
+    /** Returns the sizes of a bounded number of mirrors, for the balancer. */
+    List<ServerLoad.MirrorSize> mirrorSizes() {
+        return mirrorSizes;
+    }
+
+    /** Returns a bounded number of the ranges that keep copies from finishing. */
+    List<UnreadableRange> unreadable() {
+        return unreadable;
+    }
+
     /** Polls the devices and the event loops. */
-    void poll() {
-        devices.forEach(DeviceMonitor::poll);
+    void poll(Set<DeviceId> slow) {
+        devices.forEach(device -> device.poll(slow));
+        int each =
+                Math.min(
+                        MirrorSample.MAX_MIRRORS,
+                        ServerLoad.MAX_MIRRORS / Math.max(1, devices.size()));
+        mirrorSizes =
+                devices.stream().flatMap(device -> device.sampleMirrors(each).stream()).toList();
         loops.read().ifPresent(this::show);
     }
 
@@ -84,6 +114,11 @@ final class ServerMetrics {
                     .forEach((peer, state) -> needed.merge(peer.name(), state, PeerReading::and));
         }
         volumes.update(coordinated);
+        unreadable =
+                readings.stream()
+                        .flatMap(now -> now.unreadable().stream())
+                        .limit(ServerLoad.MAX_UNREADABLE)
+                        .toList();
         Map<String, Long> left = new HashMap<>();
         coordinated.forEach((volume, reading) -> left.put(volume, reading.resyncLeftBytes()));
         rates.poll(clients.get(), left, System.nanoTime());

@@ -91,6 +91,11 @@ final class SingleReplyVolume implements AttachedVolume {
     }
 
     @Override
+    public void onWritesWait(Runnable action) {
+        volume.onWritesWait(action);
+    }
+
+    @Override
     public void onRest(LongConsumer action) {
         volume.onRest(action);
     }

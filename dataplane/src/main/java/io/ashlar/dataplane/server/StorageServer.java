@@ -33,6 +33,7 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.netty.channel.EventLoop;
@@ -111,7 +112,12 @@ public final class StorageServer implements AutoCloseable {
         Endpoint endpoint =
                 new Endpoint(
                         new Identity(cluster, config.server(), nonce),
-                        LinkConfig.DEFAULT.withTls(config.security().tls().map(TlsContexts::links)),
+                        LinkConfig.DEFAULT.withTls(
+                                config.security()
+                                        .tls()
+                                        .map(TlsContexts::links)
+                                        .map(links ->
+                                                links.withPeerName(config.security().peerName()))),
                         new LinkMetrics(metrics.registry()));
         AddressBook addresses = new AddressBook(endpoint);
         MetadataControl control = closing(new MetadataControl(client, self));
@@ -147,6 +153,7 @@ public final class StorageServer implements AutoCloseable {
                                 loops,
                                 placements::home,
                                 new IncomingLinks(self, placements, shards)));
+        addresses.onUpdate(count -> peers.expectServers(Math.max(0, count - 1)));
         peerAddress = config.peerAt(peers.address().port());
         NbdServer nbd =
                 closing(
@@ -217,7 +224,12 @@ public final class StorageServer implements AutoCloseable {
                                 reconnections.done(),
                                 serverMetrics.use(),
                                 ServerReport.ABILITIES,
-                                config.security().keys().ids());
+                                config.security().keys().ids(),
+                                ServerLoad.NONE
+                                        .withDevices(serverMetrics.takeLatencies())
+                                        .withMirrors(serverMetrics.mirrorSizes())
+                                        .withUnreadable(serverMetrics.unreadable())
+                                        .withCopying(copies.pollDemand()));
         tasks.withDelay(
                 HEARTBEAT,
                 _ -> HEARTBEAT,
@@ -245,10 +257,23 @@ public final class StorageServer implements AutoCloseable {
                         rollbackCheck::run);
         notices.onChange(Notice::servers, checkRollbacks);
         tasks.every(CHECK_REACH, "reach", () -> reach.poll(addresses.known(), System.nanoTime()));
+        if (!config.leaseFollowDelay().isZero()) {
+            LeaseFollower follower =
+                    new LeaseFollower(
+                            config.leaseFollowDelay(), client, shards, placements, addresses);
+            tasks.withDelay(LeaseFollower.INTERVAL, _ -> follower.pause(), "leases", follower::run);
+        }
         tasks.every(DROP_UNPLACED, "drop", maintenance::dropUnplaced);
         tasks.every(REPORT_DEVICES, "devices", maintenance::reportFailedDevices);
-        tasks.every(READ_METRICS, "metrics", serverMetrics::poll);
+        tasks.every(READ_METRICS, "metrics", () -> serverMetrics.poll(maintenance.slowDevices()));
         ScrubReports reports = new ScrubReports(client, placements);
+        DeviceClassReports classes = new DeviceClassReports(client, config.server());
+        Runnable retryClasses =
+                tasks.whileNeeded(
+                        DeviceClassReports.RETRY_INTERVAL,
+                        classes::anyPending,
+                        "classes",
+                        classes::retry);
         LateDevices late =
                 admission.admitOthers(
                         registration,
@@ -264,6 +289,8 @@ public final class StorageServer implements AutoCloseable {
                                             metrics,
                                             tasks));
                             checkRollbacks.run();
+                            classes.add(store.device(), devices.config(store));
+                            retryClasses.run();
                         });
         tasks.whileNeeded(FIND_DEVICES, late::awaitsAny, "missing devices", late::poll);
     }
@@ -319,7 +346,7 @@ public final class StorageServer implements AutoCloseable {
             CopyShare copies,
             BiFunction<ServerRow, LinkHandler<ToPeer, FromPeer>, Runnable> dial) {
         try {
-            return new Registration(client, cluster, command, copies::share);
+            return new Registration(client, cluster, command, copies::offered);
         } catch (StorageException e) {
             if (e.code() == ErrorCode.HELD) {
                 DuplicateWarning.send(client, command.server(), dial);

@@ -112,14 +112,15 @@ final class VolumeCatalog implements VolumeDirectory {
                                         reply,
                                         (view, row) ->
                                                 reply.done(EarlierSnapshots.export(view, row))),
-                        () -> admitted(name, reply, view -> reply.done(export(view.volume()))));
+                        () -> admitted(name, reply, view -> reply.done(export(name, view))));
     }
 
     /** Looks up a completed snapshot and its volume. */
     private void snapshot(
             SnapshotName name, Reply<?> reply, BiConsumer<VolumeView, SnapshotRow> use) {
         view(
-                name.volume(),
+                new Query.ShowVolume(name.volume(), /* retained= */ true),
+                0,
                 reply,
                 view ->
                         view.namedSnapshots().stream()
@@ -146,6 +147,26 @@ final class VolumeCatalog implements VolumeDirectory {
         return new ExportInfo(volume.name(), volume.sizeBytes(), Optional.of(volume.id()));
     }
 
+    private static ExportInfo export(String name, VolumeView view) {
+        ExportInfo export = export(view.volume());
+        return isReadOnly(name, view) ? export.asReadOnly() : export;
+    }
+
+    /**
+     * A publication's access never changes, so the result holds for as long as a client is
+     * admitted.
+     */
+    private static boolean isReadOnly(String name, VolumeView view) {
+        return view.volume().publications().isReadOnly(publication(name));
+    }
+
+    private static Reply<AttachedVolume> restricted(
+            String name, VolumeView view, Reply<AttachedVolume> reply) {
+        return isReadOnly(name, view)
+                ? Reply.then(volume -> reply.done(new ReadOnlyVolume(volume)), reply)
+                : reply;
+    }
+
     @Override
     public void attach(String name, Reply<AttachedVolume> frontEnd) {
         Reply<AttachedVolume> reply =
@@ -153,7 +174,11 @@ final class VolumeCatalog implements VolumeDirectory {
         SnapshotName.of(name)
                 .ifPresentOrElse(
                         wanted -> snapshot(wanted, reply, (view, row) -> open(view, row, reply)),
-                        () -> admitted(name, reply, view -> attach(name, view, reply)));
+                        () ->
+                                admitted(
+                                        name,
+                                        reply,
+                                        view -> attach(name, view, restricted(name, view, reply))));
     }
 
     private static String volume(String name) {
@@ -166,16 +191,23 @@ final class VolumeCatalog implements VolumeDirectory {
 
     /**
      * Looks up a volume, and refuses early if it is published to another node. The coordinator
-     * makes the authoritative check.
+     * makes the authoritative check. A publication that is newer than the list is refused too,
+     * because it may be read-only.
      */
     private void admitted(String name, Reply<?> reply, Consumer<VolumeView> use) {
         view(
-                volume(name),
+                new Query.ShowVolume(volume(name)),
+                publication(name),
                 reply,
                 view -> {
                     Publications publications = view.volume().publications();
                     if (Admission.of(publications).refuses(publication(name))) {
                         reply.failed(ErrorCode.HELD, refusal(volume(name), publications));
+                    } else if (publication(name) > publications.changes()) {
+                        reply.failed(
+                                ErrorCode.UNAVAILABLE,
+                                "this server knows no publication '%s': it does not exist, or the metadata group is unavailable"
+                                        .formatted(name));
                     } else {
                         use.accept(view);
                     }
@@ -207,28 +239,29 @@ final class VolumeCatalog implements VolumeDirectory {
      * Resolves a name. Falls back to the cached volume if the metadata group is unavailable and the
      * volume is still reachable from here.
      */
-    private void view(String name, Reply<?> reply, Consumer<VolumeView> use) {
-        VolumeView before = attachedBefore.get(name);
+    private void view(
+            Query.ShowVolume query, long publication, Reply<?> reply, Consumer<VolumeView> use) {
+        VolumeView before = attachedBefore.get(query.name());
         if (before == null) {
-            askForView(name, reply, use);
+            askForView(query, reply, use);
             return;
         }
         Shard shard = placements.of(before.volume().id());
         shard.execute(() -> {
             if (shard.reaches(before.volume().id())) {
-                viewUnlessReplaced(name, before, reply, use);
+                viewUnlessReplaced(query, cached(before, publication, shard), reply, use);
             } else {
-                askForView(name, reply, use);
+                askForView(query, reply, use);
             }
         });
     }
 
     /** Queries the group first, because the volume may have been deleted and recreated. */
     private void viewUnlessReplaced(
-            String name, VolumeView before, Reply<?> reply, Consumer<VolumeView> use) {
+            Query.ShowVolume query, VolumeView before, Reply<?> reply, Consumer<VolumeView> use) {
         CompletableFuture<Answer> lookup = new CompletableFuture<>();
         ask(
-                new Query.ShowVolume(name),
+                query,
                 (code, message) -> lookup.complete(new Answer.Rejected(code, message)),
                 lookup::complete);
         Answer none = new Answer.Rejected(ErrorCode.UNAVAILABLE, "no answer in time");
@@ -239,7 +272,7 @@ final class VolumeCatalog implements VolumeDirectory {
                                     answer instanceof Answer.Rejected rejected
                                             && rejected.code() == ErrorCode.UNAVAILABLE;
                             viewed(
-                                    name,
+                                    query.name(),
                                     reply,
                                     unavailable ? new Answer.Volume(before) : answer,
                                     use);
@@ -247,7 +280,7 @@ final class VolumeCatalog implements VolumeDirectory {
     }
 
     private void attach(String name, VolumeView view, Reply<AttachedVolume> reply) {
-        attachedBefore.put(view.volume().name(), withoutPublications(view));
+        attachedBefore.merge(view.volume().name(), view, VolumeCatalog::toCache);
         Shard shard = placements.of(view.volume().id());
         shard.execute(() -> {
             if (shard.reaches(view.volume().id())) {
@@ -260,6 +293,18 @@ final class VolumeCatalog implements VolumeDirectory {
                                 shard.execute(() -> shard.attach(view, publication(name), inTurn)));
             }
         });
+    }
+
+    /**
+     * Returns the view to cache after an attach. An older list of publications, such as the empty
+     * one from {@link #cached}, must not replace a newer one: it would refuse valid clients.
+     */
+    static VolumeView toCache(VolumeView before, VolumeView next) {
+        boolean older =
+                next.volume().id().equals(before.volume().id())
+                        && next.volume().publications().changes()
+                                < before.volume().publications().changes();
+        return older ? before : next;
     }
 
     /**
@@ -281,13 +326,18 @@ final class VolumeCatalog implements VolumeDirectory {
     }
 
     /**
-     * Removes the list of publications from a view before it is cached, so that no client is
-     * refused on the basis of an outdated list. The coordinator checks clients against the current
-     * list.
+     * Returns a cached view with the newest list of publications that this server has. A client
+     * without a publication gets no list, because an outdated one might refuse it wrongly. Call it
+     * on the shard's loop.
      */
-    private static VolumeView withoutPublications(VolumeView view) {
+    private static VolumeView cached(VolumeView view, long publication, Shard shard) {
+        Publications cached = view.volume().publications();
+        Publications newest =
+                shard.publications(view.volume().id())
+                        .filter(served -> served.changes() > cached.changes())
+                        .orElse(cached);
         return new VolumeView(
-                view.volume().withPublications(Publications.NONE),
+                view.volume().withPublications(publication == 0 ? Publications.NONE : newest),
                 view.extents(),
                 view.locations(),
                 view.servers(),
@@ -295,8 +345,8 @@ final class VolumeCatalog implements VolumeDirectory {
                 view.originCuts());
     }
 
-    private void askForView(String name, Reply<?> reply, Consumer<VolumeView> use) {
-        ask(new Query.ShowVolume(name), reply::failed, answer -> viewed(name, reply, answer, use));
+    private void askForView(Query.ShowVolume query, Reply<?> reply, Consumer<VolumeView> use) {
+        ask(query, reply::failed, answer -> viewed(query.name(), reply, answer, use));
     }
 
     private void viewed(String name, Reply<?> reply, Answer answer, Consumer<VolumeView> use) {

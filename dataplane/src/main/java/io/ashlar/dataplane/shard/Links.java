@@ -10,7 +10,9 @@ import io.ashlar.dataplane.net.LinkHandler;
 import io.ashlar.dataplane.net.PeerLink;
 import io.ashlar.dataplane.net.PeerTarget;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,11 +20,14 @@ import org.slf4j.LoggerFactory;
 /**
  * Manages a shard's outgoing connections (links) to other servers. When a server is late in
  * answering, this class opens a second connection to it, a probe, to find out whether its process
- * is still running. Runs on the shard's loop.
+ * is still running. It closes links that are no longer used. Runs on the shard's loop.
  */
 final class Links {
 
     private static final Logger LOG = LoggerFactory.getLogger(Links.class);
+
+    /** The number of consecutive calls of {@link #closeIdle} that must find a link unused. */
+    private static final int IDLE_CHECKS = 2;
 
     private final Shard shard;
     private final int index;
@@ -44,9 +49,12 @@ final class Links {
         if (entry == null) {
             entry = new ServerLink(server);
             byServer.put(server, entry);
+            liveness.forget(server); // the time without a link is not silence of the server
+
             entry.connecting();
             entry.dial = dialer.dial(server, index, shard.loop(), entry);
         }
+        entry.used = true;
         return entry.link != null;
     }
 
@@ -81,6 +89,7 @@ final class Links {
     void send(ServerId server, ToPeer message) {
         ServerLink entry = byServer.get(server);
         if (entry != null && entry.link != null) {
+            entry.used = true;
             if (!entry.demand.awaiting()) {
                 entry.demand.await(System.nanoTime());
             }
@@ -105,11 +114,27 @@ final class Links {
         }
     }
 
-    void close() {
-        for (ServerLink entry : byServer.values()) {
-            close(entry.dial, entry.server);
-            entry.closeProbe();
+    /**
+     * Closes the links that were not needed at this call and the previous one, and have carried no
+     * request since the call before that.
+     *
+     * @param needed whether a coordinator, a forwarding session or a snapshot reader relies on the
+     *     link to a server
+     */
+    void closeIdle(Predicate<ServerId> needed) {
+        for (ServerLink entry : List.copyOf(byServer.values())) {
+            entry.idleChecks = entry.used || needed.test(entry.server) ? 0 : entry.idleChecks + 1;
+            entry.used = false;
+            if (entry.idleChecks >= IDLE_CHECKS) {
+                LOG.debug("closing the idle link to {}", entry.server);
+                byServer.remove(entry.server);
+                entry.close();
+            }
         }
+    }
+
+    void close() {
+        byServer.values().forEach(ServerLink::close);
         byServer.clear();
     }
 
@@ -160,6 +185,14 @@ final class Links {
         private final ProbeDemand demand = new ProbeDemand();
         private @Nullable AutoCloseable probe;
 
+        /** Whether the link was asked for or has carried a request since the last idle check. */
+        private boolean used;
+
+        private int idleChecks;
+
+        /** Whether late events of the connection must be ignored. */
+        private boolean closed;
+
         ServerLink(ServerId server) {
             this.server = server;
         }
@@ -170,21 +203,28 @@ final class Links {
             demand.await(now);
         }
 
+        void close() {
+            closed = true;
+            link = null;
+            Links.close(dial, server);
+            closeProbe();
+        }
+
         void closeProbe() {
-            close(probe, server);
+            Links.close(probe, server);
             probe = null;
         }
 
         @Override
         public void connected() {
-            if (link == null) {
+            if (link == null && !closed) {
                 connecting();
             }
         }
 
         @Override
         public void failed(String reason) {
-            if (link == null) {
+            if (link == null && !closed) {
                 liveness.connectFailed(server, System.nanoTime());
                 demand.answered();
             }
@@ -200,6 +240,9 @@ final class Links {
 
         @Override
         public void up(PeerLink<ToPeer> up) {
+            if (closed) {
+                return;
+            }
             link = up;
             heard(up);
             LOG.info("link to {} is up", server);

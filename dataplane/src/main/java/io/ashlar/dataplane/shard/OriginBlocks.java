@@ -29,7 +29,6 @@ final class OriginBlocks implements OriginSource {
     private final Origin origin;
     private List<Consumer<BlockSource>> waiting = new ArrayList<>();
     private @Nullable SnapshotBlocks blocks;
-    private boolean deleted;
     private boolean closed;
     private boolean retryScheduled;
 
@@ -54,7 +53,6 @@ final class OriginBlocks implements OriginSource {
                         .flatMap(found -> found.snapshots().stream())
                         .filter(snapshot -> snapshot.id().equals(origin.snapshot()))
                         .findFirst();
-        deleted |= row.filter(SnapshotRow::deleted).isPresent();
         if (blocks != null) {
             return;
         }
@@ -94,7 +92,7 @@ final class OriginBlocks implements OriginSource {
 
     @Override
     public boolean toCopy() {
-        return found() && (deleted || origin.remote());
+        return found() && origin.remote();
     }
 
     private void whenFound(Consumer<BlockSource> request) {

@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.shard;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.coordinator.Liveness;
@@ -12,6 +13,7 @@ import io.ashlar.dataplane.lease.ControlPlane;
 import io.ashlar.dataplane.lease.LeasePort;
 import io.ashlar.dataplane.lease.Leases;
 import io.ashlar.dataplane.lease.Local;
+import io.ashlar.dataplane.lease.MisplacedLease;
 import io.ashlar.dataplane.lease.OriginSource;
 import io.ashlar.dataplane.lease.ServedEpoch;
 import io.ashlar.dataplane.lease.VolumeHost;
@@ -24,13 +26,19 @@ import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.model.Origin;
+import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.UnreadableRange;
 import io.ashlar.metadata.model.VolumeView;
 import io.netty.channel.EventLoop;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
@@ -43,6 +51,8 @@ import org.slf4j.LoggerFactory;
 public final class Shard implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Shard.class);
+
+    private static final long IDLE_LINK_CHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final EventLoop loop;
     private final Local local;
@@ -58,6 +68,7 @@ public final class Shard implements AutoCloseable {
     private final Ticker ticker;
     private final LoopLender lender;
     private final AtomicLong events = new AtomicLong();
+    private long linksCheckedAt = System.nanoTime();
 
     /**
      * Creates a shard that is not started yet.
@@ -174,6 +185,11 @@ public final class Shard implements AutoCloseable {
         return leases.reaches(volume);
     }
 
+    /** Returns a volume's publications, if this shard coordinates it. */
+    public Optional<Publications> publications(VolumeId volume) {
+        return leases.publications(volume);
+    }
+
     /**
      * Opens a volume for a client of this server, whichever server holds its lease.
      *
@@ -192,10 +208,30 @@ public final class Shard implements AutoCloseable {
         return snapshots.open(view, snapshot);
     }
 
+    /** Sets the devices that this shard's coordinators read from only as a last resort. */
+    public void avoidForReads(Set<DeviceId> slow) {
+        liveness.slowDevices(slow);
+    }
+
+    boolean isSlow(DeviceId device) {
+        return liveness.slow(device);
+    }
+
     /** Hands a volume to another server, if it is still coordinated here under this epoch. */
     public void handOver(VolumeId volume, long epoch, ServerId to) {
         wake();
         leases.host(volume).handOver(epoch, to);
+    }
+
+    /** See {@link Leases#misplaced}. */
+    public List<MisplacedLease> misplacedLeases(Duration delay, Set<ServerId> inService) {
+        return leases.misplaced(delay, inService::contains);
+    }
+
+    /** Hands a volume to the server of its clients, if they are still there. */
+    public void followClients(MisplacedLease lease) {
+        wake();
+        leases.host(lease.volume().id()).followClients(lease);
     }
 
     private final class Port implements LeasePort {
@@ -261,9 +297,11 @@ public final class Shard implements AutoCloseable {
     public ShardReading reading() {
         Map<String, VolumeReading> readings = new HashMap<>();
         Map<ServerId, Long> lags = new HashMap<>();
+        List<UnreadableRange> unreadable = new ArrayList<>();
         for (ServedEpoch epoch : leases.epochs()) {
             Redundancy redundancy = epoch.coordinator().redundancy();
             readings.put(epoch.name(), epoch.reading(redundancy));
+            unreadable.addAll(epoch.unreadable());
             redundancy.lags().forEach((at, lag) -> lags.merge(at, lag, Math::max));
         }
         Map<ServerId, PeerReading> peers = new HashMap<>();
@@ -273,7 +311,7 @@ public final class Shard implements AutoCloseable {
                     peers.put(server, new PeerReading(up ? 1 : 0, 1, lag));
                 });
         boolean busy = ticker.working() || !unsettled().isEmpty();
-        return new ShardReading(readings, peers, busy);
+        return new ShardReading(readings, peers, busy, unreadable);
     }
 
     /** Returns the timer delay of this loop. Thread-safe. */
@@ -286,6 +324,9 @@ public final class Shard implements AutoCloseable {
             countEvent();
         }
         links.tick();
+        if (System.nanoTime() - linksCheckedAt >= IDLE_LINK_CHECK_NANOS) {
+            closeIdleLinks();
+        }
         List<ServedEpoch> epochs = leases.epochs();
         for (ServedEpoch epoch : epochs) {
             try {
@@ -297,7 +338,13 @@ public final class Shard implements AutoCloseable {
         }
         readers.tick();
         snapshots.tick();
-        return !epochs.stream().allMatch(ServedEpoch::quiescent) || readers.any();
+        return !epochs.stream().allMatch(ServedEpoch::quiescent) || readers.busy();
+    }
+
+    void closeIdleLinks() {
+        linksCheckedAt = System.nanoTime();
+        Set<ServerId> needed = leases.linksNeeded();
+        links.closeIdle(server -> needed.contains(server) || readers.needsLink(server));
     }
 
     /** Returns the host of a volume, creating it if necessary. */

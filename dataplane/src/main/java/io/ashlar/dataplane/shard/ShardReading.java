@@ -2,6 +2,8 @@ package io.ashlar.dataplane.shard;
 
 import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.lease.VolumeReading;
+import io.ashlar.metadata.model.UnreadableRange;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -11,6 +13,17 @@ import java.util.Map;
  * @param peers the metrics of the servers to which the shard has or needs links
  * @param busy whether any coordinator on the shard has work, or any of its volumes has a mirror
  *     that is joining, leaving or missing
+ * @param unreadable the data that keeps copies from finishing
  */
 public record ShardReading(
-        Map<String, VolumeReading> volumes, Map<ServerId, PeerReading> peers, boolean busy) {}
+        Map<String, VolumeReading> volumes,
+        Map<ServerId, PeerReading> peers,
+        boolean busy,
+        List<UnreadableRange> unreadable) {
+
+    /** Creates a reading without unreadable data. */
+    public ShardReading(
+            Map<String, VolumeReading> volumes, Map<ServerId, PeerReading> peers, boolean busy) {
+        this(volumes, peers, busy, List.of());
+    }
+}

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.shard;
 
+import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.coordinator.SnapshotReader;
@@ -8,9 +9,11 @@ import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Owns the snapshot readers of one shard, and routes mirror replies to them. Runs on the shard's
@@ -20,6 +23,10 @@ final class SnapshotReaders {
 
     private final Shard shard;
     private final Map<Long, SnapshotReader> readers = new HashMap<>();
+
+    /** The servers that each reader has asked for, by its number. */
+    private final Map<Long, Set<ServerId>> sources = new HashMap<>();
+
     private long nextNumber = 1;
 
     SnapshotReaders(Shard shard) {
@@ -28,19 +35,22 @@ final class SnapshotReaders {
 
     SnapshotReader open(VolumeView view, SnapshotRow snapshot) {
         long number = nextNumber++;
+        Port port = new Port(view.volume().id(), number);
+        sources.put(number, port.asked);
         SnapshotReader reader =
-                new SnapshotReader(
-                        view,
-                        snapshot,
-                        shard.local().server(),
-                        number,
-                        new Port(view.volume().id(), number));
+                new SnapshotReader(view, snapshot, shard.local().server(), number, port);
         readers.put(number, reader);
         return reader;
     }
 
     void close(SnapshotReader reader) {
         readers.values().remove(reader);
+        sources.keySet().retainAll(readers.keySet());
+    }
+
+    /** Whether an open reader may rely on the link to a server. */
+    boolean needsLink(ServerId server) {
+        return sources.values().stream().anyMatch(asked -> asked.contains(server));
     }
 
     /** Routes a reply by its reader number. Such replies have epoch 0. */
@@ -55,8 +65,9 @@ final class SnapshotReaders {
         List.copyOf(readers.values()).forEach(reader -> reader.linked(server, up));
     }
 
-    boolean any() {
-        return !readers.isEmpty();
+    /** Whether a reader has a query that may time out or need a retry. */
+    boolean busy() {
+        return !readers.values().stream().allMatch(SnapshotReader::idle);
     }
 
     void tick() {
@@ -67,6 +78,7 @@ final class SnapshotReaders {
 
         private final VolumeId volume;
         private final long number;
+        private final Set<ServerId> asked = new HashSet<>();
         private boolean refreshing;
 
         Port(VolumeId volume, long number) {
@@ -81,12 +93,18 @@ final class SnapshotReaders {
 
         @Override
         public boolean linked(ServerId server) {
+            asked.add(server);
             return server.equals(shard.local().server()) || shard.links().want(server);
         }
 
         @Override
         public void send(ServerId server, ToMirror message) {
             shard.send(server, message);
+        }
+
+        @Override
+        public boolean slow(DeviceId device) {
+            return shard.isSlow(device);
         }
 
         @Override
@@ -104,6 +122,8 @@ final class SnapshotReaders {
             refreshing = false;
             SnapshotReader reader = readers.get(number);
             if (reader != null) {
+                now.flatMap(view -> view)
+                        .ifPresent(view -> asked.retainAll(view.servers().keySet()));
                 now.ifPresent(reader::view);
             }
         }

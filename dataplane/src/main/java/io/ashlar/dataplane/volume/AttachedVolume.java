@@ -83,6 +83,13 @@ public interface AttachedVolume {
     default void onResend(Consumer<Runnable> gate) {}
 
     /**
+     * Registers a callback that runs, on the loop, whenever a request starts to wait because the
+     * volume has too few copies. The wait has no time limit, and ends with a {@linkplain #onResend
+     * resend}.
+     */
+    default void onWritesWait(Runnable action) {}
+
+    /**
      * Registers a throttle callback. Whenever the volume reaches its rate limit, it is called on
      * the loop with the nanoseconds to wait before the next request. An attachment without this
      * callback is not limited.

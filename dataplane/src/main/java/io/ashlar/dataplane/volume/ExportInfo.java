@@ -13,12 +13,23 @@ import java.util.Optional;
  * @param id the volume's id, which distinguishes it from earlier volumes of the same name; empty
  *     for an export that does not belong to a cluster
  * @param earlier for a snapshot, the names of the volume's earlier snapshots, newest first
+ * @param readOnly whether the export refuses changes, whatever the access rules say
  */
-public record ExportInfo(String name, long sizeBytes, Optional<VolumeId> id, List<String> earlier) {
+public record ExportInfo(
+        String name,
+        long sizeBytes,
+        Optional<VolumeId> id,
+        List<String> earlier,
+        boolean readOnly) {
 
     /** Copies the list. */
     public ExportInfo {
         earlier = List.copyOf(earlier);
+    }
+
+    /** Describes an export that leaves write access to the access rules. */
+    public ExportInfo(String name, long sizeBytes, Optional<VolumeId> id, List<String> earlier) {
+        this(name, sizeBytes, id, earlier, false);
     }
 
     /** Describes a volume, or a snapshot without earlier ones. */
@@ -29,6 +40,11 @@ public record ExportInfo(String name, long sizeBytes, Optional<VolumeId> id, Lis
     /** Describes an export without a volume id. */
     public ExportInfo(String name, long sizeBytes) {
         this(name, sizeBytes, Optional.empty());
+    }
+
+    /** Returns a read-only copy. */
+    public ExportInfo asReadOnly() {
+        return new ExportInfo(name, sizeBytes, id, earlier, true);
     }
 
     /** Whether the export can list its changes since this snapshot name or snapshot mark. */

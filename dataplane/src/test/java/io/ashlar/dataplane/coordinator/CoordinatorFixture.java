@@ -42,6 +42,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A coordinator of one extent with two scripted mirrors. The fixture answers the takeover and the
@@ -152,8 +154,22 @@ final class CoordinatorFixture implements CoordinatorPort {
                 lastOfB,
                 List.of(),
                 Optional.empty(),
-                2,
+                new VolumePolicy(2, 1),
                 new FlushedPosition(1, seq));
+    }
+
+    /** Both mirrors are in sync, and the volume requires two copies. */
+    static CoordinatorFixture requiringTwoCopies() {
+        return new CoordinatorFixture(
+                List.of(A, B),
+                1L << 40,
+                1L << 40,
+                9,
+                9,
+                List.of(A, B),
+                Optional.empty(),
+                new VolumePolicy(2, 1).withMinCopies(2),
+                FlushedPosition.NONE);
     }
 
     /** Both mirrors are in sync, one is enough, and B is retiring. */
@@ -191,7 +207,7 @@ final class CoordinatorFixture implements CoordinatorPort {
                 lastOfB,
                 reached,
                 origin,
-                wanted,
+                new VolumePolicy(wanted, 1),
                 FlushedPosition.NONE);
     }
 
@@ -203,7 +219,7 @@ final class CoordinatorFixture implements CoordinatorPort {
             long lastOfB,
             List<MirrorId> reached,
             Optional<BlockSource> origin,
-            int wanted,
+            VolumePolicy policy,
             FlushedPosition flushed) {
         rooms.put(A, roomOfA);
         rooms.put(B, roomOfB);
@@ -221,7 +237,7 @@ final class CoordinatorFixture implements CoordinatorPort {
                         PAGES << 20,
                         PAGES << 20,
                         List.of(row.id()),
-                        new VolumePolicy(wanted, 1),
+                        policy,
                         Lease.NEVER);
         VolumeView view =
                 new VolumeView(
@@ -289,6 +305,17 @@ final class CoordinatorFixture implements CoordinatorPort {
     /** The coordinator's server reads the rows. */
     void readRows() {
         replan(List.of());
+    }
+
+    /** The tables drop a mirror that is not in sync, and the coordinator reads them. */
+    void drop(MirrorId mirror) {
+        List<MirrorId> others = row.mirrors().stream().filter(m -> !m.equals(mirror)).toList();
+        row = row.withPlan(others, List.of(), row.planVersion() + 1);
+        readRows();
+    }
+
+    VolumeCoordinator coordinator() {
+        return coordinator;
     }
 
     /** The reported flushed positions, in order. */
@@ -374,6 +401,14 @@ final class CoordinatorFixture implements CoordinatorPort {
         coordinator.link(serverOf(mirror), true);
     }
 
+    /** The metadata group has marked the devices of these mirrors as slow. */
+    void slow(MirrorId... mirrors) {
+        liveness.slowDevices(
+                Stream.of(mirrors)
+                        .map(mirror -> location(mirror).device())
+                        .collect(Collectors.toSet()));
+    }
+
     /** Sets the free space that a mirror reports. */
     void room(MirrorId mirror, long bytes) {
         rooms.put(mirror, bytes);
@@ -382,6 +417,17 @@ final class CoordinatorFixture implements CoordinatorPort {
     Outcome write(long first, int blocks) {
         Outcome outcome = new Outcome();
         coordinator.write(first, Payload.of(new byte[blocks << Blocks.SHIFT]), false, outcome);
+        return outcome;
+    }
+
+    /** Writes a block as a client's attachment does. */
+    Outcome clientWrite(long block) {
+        Outcome outcome = new Outcome();
+        MinimumCopies copies = coordinator.minimumCopies();
+        if (!copies.refuses(outcome)) {
+            coordinator.write(
+                    block, Payload.of(new byte[Blocks.SIZE]), false, copies.checked(outcome));
+        }
         return outcome;
     }
 
@@ -405,7 +451,11 @@ final class CoordinatorFixture implements CoordinatorPort {
 
     /** The volume with byte granularity, as clients have it. */
     ByteAccess bytes() {
-        return new ByteAccess(coordinator, BlockCipher.NONE);
+        return bytes(BlockCipher.NONE);
+    }
+
+    ByteAccess bytes(BlockCipher cipher) {
+        return new ByteAccess(coordinator, cipher);
     }
 
     Outcome flush() {

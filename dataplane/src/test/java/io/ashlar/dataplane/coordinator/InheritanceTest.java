@@ -8,6 +8,7 @@ import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.message.MirrorReply;
@@ -15,6 +16,7 @@ import io.ashlar.dataplane.message.MirrorRequest;
 import io.ashlar.dataplane.volume.Reply;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /** A clone reads from its origin the blocks that it has never changed. */
@@ -24,10 +26,15 @@ final class InheritanceTest implements BlockSource {
     private static final byte OWN = 9;
 
     private final CoordinatorFixture fixture = CoordinatorFixture.cloneOf(this);
+    private boolean corrupt;
 
     @Override
     public void read(long first, int count, Reply<Payload> reply) {
-        reply.done(filled(count, INHERITED));
+        if (corrupt) {
+            reply.failed(ErrorCode.CORRUPT, "no mirror can read it");
+        } else {
+            reply.done(filled(count, INHERITED));
+        }
     }
 
     @Override
@@ -81,6 +88,46 @@ final class InheritanceTest implements BlockSource {
         lists(B, blocks());
         fixture.pass(25);
         assertEquals("7", told(answer));
+    }
+
+    @Test
+    void aFlattenNamesAnUnreadablePageUntilItRetries() {
+        fixture.pass(25);
+        lists(A, blocks());
+        lists(B, blocks());
+        corrupt = true;
+        OriginCopy copy =
+                new OriginCopy(
+                        fixture.bytes(),
+                        Blocks.SIZE,
+                        new CopyBudget(1 << 30, fixture.now()),
+                        fixture::now,
+                        () -> {});
+
+        run(copy, 10);
+        assertEquals(OptionalLong.of(0), copy.unreadablePage());
+
+        corrupt = false;
+        run(copy, 60);
+        assertEquals(OptionalLong.empty(), copy.unreadablePage());
+    }
+
+    /** Runs a copy for some seconds, while the mirrors report every block as unwritten. */
+    private void run(OriginCopy copy, int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            copy.tick();
+            fixture.pass(1000);
+            for (MirrorId mirror : List.of(A, B)) {
+                for (MirrorRequest request : fixture.taken(mirror)) {
+                    if (request instanceof MirrorRequest.Survey survey) {
+                        fixture.reply(
+                                mirror,
+                                new MirrorReply.Kinds(
+                                        survey.id(), new byte[survey.range().count()]));
+                    }
+                }
+            }
+        }
     }
 
     @Test

@@ -4,8 +4,10 @@ import static io.ashlar.dataplane.coordinator.CoordinatorFixture.A;
 import static io.ashlar.dataplane.coordinator.CoordinatorFixture.B;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Command;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests which mirrors may be removed from the in-sync set, and on what evidence. */
@@ -102,5 +104,16 @@ final class RemovalTest {
                 .filter(Command.RemoveMember.class::isInstance)
                 .map(Command.RemoveMember.class::cast)
                 .toList();
+    }
+
+    @Test
+    void theServerOfADroppedMirrorNeedsNoLink() {
+        CoordinatorFixture fixture = new CoordinatorFixture(List.of(A), 1L << 40, 1L << 40);
+        assertEquals(
+                Set.of(new ServerId("s1"), new ServerId("s2")), fixture.coordinator().servers());
+
+        fixture.drop(B);
+
+        assertEquals(Set.of(new ServerId("s1")), fixture.coordinator().servers());
     }
 }

@@ -2,6 +2,8 @@ package io.ashlar.dataplane.coordinator;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.Blocks;
@@ -64,6 +66,7 @@ final class SnapshotReaderTest implements SnapshotReader.Port {
 
     private final List<ToMirror> sent = new ArrayList<>();
     private final Set<ServerId> down = new HashSet<>();
+    private final Set<DeviceId> slow = new HashSet<>();
     private final SnapshotReader reader =
             new SnapshotReader(view(List.of(SNAPSHOT)), SNAPSHOT, SELF, NUMBER, this);
     private byte @Nullable [] read;
@@ -166,6 +169,29 @@ final class SnapshotReaderTest implements SnapshotReader.Port {
     }
 
     @Test
+    void isIdleOnlyWithoutQueriesInFlightOrWaiting() {
+        assertTrue(reader.idle());
+        read(0, 1);
+        assertFalse(reader.idle());
+        absent();
+        absent();
+        absent();
+        assertFalse(reader.idle(), "the query waits for its retry");
+        pass(Duration.ofMillis(100));
+        answer(new MirrorReply.Blocks(id(), Payload.zeros(1)));
+        assertTrue(reader.idle());
+    }
+
+    @Test
+    void aSlowDeviceIsTheLastOfTheInSyncMirrors() {
+        slow.add(new DeviceId(new UUID(0, LOCAL.value())));
+        read(0, 1);
+        assertEquals(AWAY, last().mirror());
+        absent();
+        assertEquals(LOCAL, last().mirror());
+    }
+
+    @Test
     void fallsBackToAMirrorThatIsOutOfSync() {
         read(0, 1);
         absent();
@@ -208,6 +234,93 @@ final class SnapshotReaderTest implements SnapshotReader.Port {
         assertArrayEquals(null, read);
     }
 
+    private static final int PAGES = 12;
+
+    /** Returns a reader on a server without a mirror, for a snapshot with three in-sync mirrors. */
+    private SnapshotReader remoteReader() {
+        SnapshotRow large = SNAPSHOT.withSize(PAGES << 20);
+        VolumeView small = view(List.of(large));
+        ExtentRow extent = small.extents().getFirst();
+        VolumeRow volume =
+                new VolumeRow(
+                        new VolumeId(1),
+                        "db",
+                        PAGES << 20,
+                        PAGES << 20,
+                        List.of(EXTENT),
+                        new VolumePolicy(3, 1),
+                        Lease.NEVER);
+        VolumeView view =
+                new VolumeView(
+                        volume,
+                        List.of(extent.withInSync(extent.mirrors())),
+                        small.locations(),
+                        Map.of(),
+                        List.of(large));
+        return new SnapshotReader(view, large, new ServerId("other"), NUMBER, this);
+    }
+
+    private void readPage(SnapshotReader from, int page) {
+        from.read(
+                (long) page * Blocks.PER_PAGE,
+                1,
+                Reply.then(_ -> {}, new CoordinatorFixture.Outcome()));
+    }
+
+    private void answerLast(SnapshotReader to) {
+        to.received(
+                new FromMirror(
+                        last().mirror(),
+                        0,
+                        NUMBER,
+                        new MirrorReply.Blocks(id(), Payload.zeros(1))));
+    }
+
+    private List<Long> readsPerMirror() {
+        return List.of(AWAY, LOCAL, STALE).stream()
+                .map(mirror -> sent.stream().filter(to -> to.mirror().equals(mirror)).count())
+                .toList();
+    }
+
+    @Test
+    void sequentialReadsSpreadOverRemoteMirrors() {
+        SnapshotReader remote = remoteReader();
+        for (int page = 0; page < PAGES; page++) {
+            readPage(remote, page);
+            answerLast(remote);
+        }
+        assertEquals(List.of(4L, 4L, 4L), readsPerMirror());
+    }
+
+    @Test
+    void concurrentReadsOfOnePageGoToTheLeastBusyMirror() {
+        SnapshotReader remote = remoteReader();
+        for (int i = 0; i < 6; i++) {
+            readPage(remote, 0);
+        }
+        assertEquals(List.of(2L, 2L, 2L), readsPerMirror());
+    }
+
+    @Test
+    void aMirrorThatHungIsAvoidedForAWhile() {
+        SnapshotReader remote = remoteReader();
+        readPage(remote, 0);
+        MirrorId hung = last().mirror();
+        now += Duration.ofMillis(1100).toNanos();
+        remote.tick();
+        answerLast(remote);
+        assertEquals(1, refreshed, "it may have been moved");
+
+        readPage(remote, 0);
+        assertNotEquals(hung, last().mirror());
+        answerLast(remote);
+
+        now += Duration.ofSeconds(10).toNanos();
+        remote.tick();
+        readPage(remote, 0);
+        assertEquals(hung, last().mirror());
+    }
+
     @Test
     void brokenLinkSendsReadsElsewhere() {
         read(0, 1);
@@ -223,6 +336,7 @@ final class SnapshotReaderTest implements SnapshotReader.Port {
         absent();
         absent();
         assertEquals(3, sent.size());
+        refreshed = 0;
         pass(Duration.ofMillis(100));
         assertEquals(1, refreshed);
         assertEquals(4, sent.size());
@@ -349,5 +463,10 @@ final class SnapshotReaderTest implements SnapshotReader.Port {
     @Override
     public void refresh() {
         refreshed++;
+    }
+
+    @Override
+    public boolean slow(DeviceId device) {
+        return slow.contains(device);
     }
 }

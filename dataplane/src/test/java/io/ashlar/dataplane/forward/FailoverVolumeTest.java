@@ -467,4 +467,88 @@ class FailoverVolumeTest {
             }
         }
     }
+
+    private Pair.Got<Done> refusedWrite() {
+        first.refuses = true;
+        Pair.Got<Done> got = written(volume, 1);
+        first.answerAll();
+        first.executed.clear();
+        return got;
+    }
+
+    private void poll() {
+        passTime(FailoverVolume.POLL_MILLIS);
+        first.answerAll();
+    }
+
+    @Test
+    void aRefusedWriteWaitsWithoutATimeLimitAndIsResentOnceAccepted() {
+        Pair.Got<Done> got = refusedWrite();
+        passTime(2 * FailoverVolume.TIMEOUT.toMillis());
+        first.answerAll();
+        poll();
+        assertEquals(0, got.answers);
+        assertEquals(List.of(), told);
+
+        first.refuses = false;
+        poll();
+        poll();
+
+        assertEquals(List.of("poll", "poll", "poll", "write"), first.executed);
+        assertEquals(Optional.of(Done.DONE), got.result);
+        assertEquals(1, got.answers);
+    }
+
+    @Test
+    void aRefusedWriteIsResentOnlyAfterOneCheckThatItsClientIsConnected() {
+        List<Runnable> checks = new ArrayList<>();
+        volume.onResend(checks::add);
+        Pair.Got<Done> got = refusedWrite();
+        poll();
+        first.refuses = false;
+        poll();
+        assertEquals(1, checks.size());
+
+        volume.detach();
+        checks.getFirst().run();
+
+        assertEquals(List.of("poll", "poll"), first.executed);
+        assertEquals(Optional.of(ErrorCode.UNAVAILABLE), got.failure);
+    }
+
+    /** A client that fails over to a connection that was already open causes no roll call. */
+    @Test
+    void aRefusedWriteIsDroppedIfItsClientHasLeftWithoutARollCall() {
+        Pair.Got<Done> got = refusedWrite();
+        volume.onRollCall(volume::detach);
+        poll();
+        assertEquals(0, got.answers);
+
+        first.refuses = false;
+        poll();
+
+        assertEquals(List.of("poll", "poll"), first.executed);
+        assertEquals(Optional.of(ErrorCode.UNAVAILABLE), got.failure);
+    }
+
+    @Test
+    void aRefusedWriteIsResentOnceToTheNextEpoch() {
+        Pair.Got<Done> got = refusedWrite();
+        first.lose();
+        ManualVolume next = manual();
+        find(route(next, 6, 0));
+        poll();
+        next.answerAll();
+
+        assertEquals(List.of(), first.executed);
+        assertEquals(List.of("write"), next.executed);
+        assertEquals(Optional.of(Done.DONE), got.result);
+    }
+
+    @Test
+    void aDisconnectingClientDoesNotWaitForCopies() {
+        refusedWrite();
+        volume.leaving();
+        assertEquals(List.of("lost"), told);
+    }
 }

@@ -26,6 +26,9 @@ final class ManualVolume implements AttachedVolume {
     boolean detached;
     boolean flushes;
 
+    /** Whether changes are refused, as with too few copies. It is checked at the reply. */
+    boolean refuses;
+
     ManualVolume(EventLoop loop, byte[] content) {
         this.loop = loop;
         this.content = content;
@@ -66,7 +69,7 @@ final class ManualVolume implements AttachedVolume {
     @Override
     public void write(long offset, byte[] data, boolean fua, Reply<Done> reply) {
         System.arraycopy(data, 0, content, (int) offset, data.length);
-        executed(fua ? "write fua" : "write", () -> reply.done(Done.DONE));
+        executed(fua ? "write fua" : "write", () -> changed(reply));
     }
 
     @Override
@@ -78,7 +81,15 @@ final class ManualVolume implements AttachedVolume {
     @Override
     public void trim(long offset, long length, boolean fua, Reply<Done> reply) {
         Arrays.fill(content, (int) offset, (int) (offset + length), (byte) 0);
-        executed("trim " + fua, () -> reply.done(Done.DONE));
+        executed(length == 0 ? "poll" : "trim " + fua, () -> changed(reply));
+    }
+
+    private void changed(Reply<Done> reply) {
+        if (refuses) {
+            reply.failed(ErrorCode.READ_ONLY, "too few copies");
+        } else {
+            reply.done(Done.DONE);
+        }
     }
 
     @Override

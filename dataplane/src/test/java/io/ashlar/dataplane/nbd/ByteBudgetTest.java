@@ -139,4 +139,76 @@ class ByteBudgetTest {
         assertEquals(32L << 20, limits.serverBytes());
         assertTrue(limits.connections() * limits.ownBytes() <= 64L << 20);
     }
+
+    @Test
+    void aSuspendedWindowLeavesTheBudgetAndReturnsInTurn() {
+        Window stuck = window(loop(), "stuck");
+        Window healthy = window(loop(), "healthy");
+        assertTrue(stuck.take(110));
+        assertFalse(healthy.take(110));
+
+        stuck.suspend();
+        assertEquals(List.of("healthy"), woken);
+        assertTrue(healthy.take(110));
+        assertEquals(220, held.getCount());
+
+        assertFalse(stuck.resume());
+        assertFalse(stuck.take(1));
+        healthy.give(110);
+        assertEquals(List.of("healthy", "stuck"), woken);
+        assertTrue(stuck.resume());
+        assertFalse(healthy.take(110));
+        stuck.give(110);
+        assertEquals(0, held.getCount());
+    }
+
+    @Test
+    void writesThatFoundTheWaitingShareFullLeaveTheBudgetWhenItHasRoom() {
+        Window recovered = suspendedWith(100, "recovered");
+        Window closing = suspendedWith(100, "closing");
+        Window late = suspendedWith(30, "late");
+        assertFalse(recovered.resume());
+        late.retrySuspend();
+        assertEquals(30, late.held());
+
+        closing.close();
+        assertFalse(recovered.resume());
+        late.retrySuspend();
+
+        assertEquals(List.of("recovered"), woken);
+        assertTrue(recovered.resume());
+        assertTrue(late.take(5), "a read");
+        late.retrySuspend();
+        assertEquals(5, late.held());
+    }
+
+    private Window suspendedWith(long bytes, String name) {
+        Window window = window(loop(), name);
+        assertTrue(window.take(bytes));
+        window.suspend();
+        return window;
+    }
+
+    @Test
+    void newWritesUseOnlyHalfOfTheWaitingShare() {
+        Window first = window(loop(), "first");
+        first.suspend();
+        assertTrue(first.take(90, true));
+        assertFalse(first.take(20, true));
+        assertTrue(first.take(10, true), "its private allowance");
+        assertTrue(first.take(50, false), "a read");
+        first.give(50);
+
+        Window second = window(loop(), "second");
+        assertTrue(second.take(110));
+        second.suspend();
+        Window third = window(loop(), "third");
+        assertTrue(third.take(110));
+        third.suspend();
+        assertEquals(110, third.held(), "the share is full");
+
+        List.of(first, second, third).forEach(Window::close);
+        assertEquals(0, held.getCount());
+        assertTrue(budget.takeWaiting(200));
+    }
 }

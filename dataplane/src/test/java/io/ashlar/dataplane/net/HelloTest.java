@@ -156,6 +156,20 @@ class HelloTest {
         rig.far.awaitUp();
         assertEquals(-1, rig.raw(address).getInputStream().read());
         assertEquals(1, rig.count("net.links.refused.unavailable"));
+        assertEquals(1, rig.registry.meter("net.links.over.limit").getCount());
+    }
+
+    @Test
+    void acceptsMoreConnectionsInALargerCluster() throws Exception {
+        rig.config = rig.config.withMaxAccepted(1);
+        PeerListener listener = rig.listen(0);
+        listener.expectServers(1);
+        for (int i = 0; i < 1 + 129; i++) {
+            rig.raw(listener.address()).getOutputStream().write(Rig.hello());
+            rig.far.awaitUp();
+        }
+        assertEquals(-1, rig.raw(listener.address()).getInputStream().read());
+        assertEquals(1, rig.registry.meter("net.links.over.limit").getCount());
     }
 
     @Test

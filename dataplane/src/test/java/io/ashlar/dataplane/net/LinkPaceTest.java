@@ -43,6 +43,18 @@ final class LinkPaceTest {
     }
 
     @Test
+    void aLateReplyLeavesTheLinkIdle() {
+        answeredBeats(LinkPace.QUIET_BEATS);
+        now += TIMEOUT;
+        assertFalse(pace.timedOut(now));
+        assertEquals(BEAT, pace.pauseNanos());
+
+        answeredBeats(1);
+
+        assertEquals(TIMEOUT, pace.pauseNanos());
+    }
+
+    @Test
     void theAcceptingSideNeverIdles() {
         pace = new LinkPace(Duration.ofNanos(TIMEOUT), false, 0);
         answeredBeats(2 * LinkPace.QUIET_BEATS);
@@ -78,6 +90,28 @@ final class LinkPaceTest {
         now += 5 * TIMEOUT;
         assertFalse(pace.timedOut(now));
         assertEquals(pace.pauseNanos(), timeToDetect());
+    }
+
+    @Test
+    void answeredHeartbeatsFallOnTheGrid() {
+        answeredBeats(1);
+        assertEquals(BEAT - 100, pace.delayNanos(now + 100));
+    }
+
+    @Test
+    void theGridDoesNotShortenTheWaitForAReplyAfterAStall() {
+        pace.heard(1);
+        now = 5 * TIMEOUT + 100;
+        assertFalse(pace.timedOut(now));
+        assertEquals(BEAT, pace.delayNanos(now));
+    }
+
+    @Test
+    void theGridDoesNotShortenTheWaitForALateReplyOnAnIdleLink() {
+        answeredBeats(LinkPace.QUIET_BEATS);
+        now += TIMEOUT + 100;
+        assertFalse(pace.timedOut(now));
+        assertEquals(BEAT, pace.delayNanos(now));
     }
 
     @Test

@@ -146,7 +146,7 @@ class AnyServerTest {
     void theGroupHearsHowFullTheDevicesAre() throws Exception {
         cluster.createVolume("data", SIZE);
         try (NbdClient client = cluster.connect("server-1", "data")) {
-            client.write(0, new byte[20 << 20]);
+            client.write(0, NbdClient.nonZero(20 << 20));
         }
         Await.until("all devices report it", 120, () -> allDevicesHold(20 << 20));
     }

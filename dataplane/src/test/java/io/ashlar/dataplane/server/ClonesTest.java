@@ -3,7 +3,9 @@ package io.ashlar.dataplane.server;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.Await;
 import io.ashlar.dataplane.journal.Position;
@@ -14,6 +16,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ExtentCut;
+import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
@@ -120,6 +123,7 @@ final class ClonesTest {
                 assertEquals(
                         new Answer.Done(),
                         cluster.client().submit(new Command.DeleteVolume("db", true, true)));
+                flatten(cluster, "test");
                 try (NbdClient second = cluster.connect("server-1", "second")) {
                     assertArrayEquals(expected, second.read(0, SIZE), "while it copies");
                 }
@@ -138,6 +142,78 @@ final class ClonesTest {
                 assertInstanceOf(
                         Answer.Rejected.class, cluster.client().ask(new Query.ReadVolume(db)));
                 assertArrayEquals(expected, client.read(0, SIZE), "alone");
+            }
+        }
+    }
+
+    private static void flatten(TestCluster cluster, String volume) {
+        Command flatten = new Command.FlattenVolume(view(cluster, volume).volume().id());
+        assertEquals(new Answer.Done(), cluster.client().submit(flatten));
+    }
+
+    /** The bytes that all devices together report as used. */
+    private static long usedBytes(TestCluster cluster) {
+        Answer.Servers servers = (Answer.Servers) cluster.client().ask(new Query.ListServers(true));
+        return servers.reports().values().stream()
+                .flatMap(report -> report.devices().stream())
+                .mapToLong(ServerReport.DeviceSpace::usedBytes)
+                .sum();
+    }
+
+    @Test
+    void clonesOfADeletedVolumeShareItsSnapshotAndNothingElseIsKept() throws Exception {
+        int size = 4 * SIZE;
+        long allMirrors = 3L * size;
+        try (TestCluster cluster = new TestCluster(directory)) {
+            cluster.createVolume("db", size);
+            byte[] image = new byte[size];
+            new Random(6).nextBytes(image);
+            try (NbdClient client = cluster.connect("server-1", "db")) {
+                client.write(0, image);
+                snapshot(cluster, "db", "monday");
+                client.write(0, NbdClient.nonZero(size));
+                client.flush();
+            }
+            Await.until(
+                    "both versions are stored", 120, () -> usedBytes(cluster) >= 2 * allMirrors);
+            List<String> clones = List.of("a", "b", "c");
+            clones.forEach(name -> clone(cluster, "db", "monday", name));
+            VolumeId db = view(cluster, "db").volume().id();
+
+            assertEquals(
+                    new Answer.Done(),
+                    cluster.client().submit(new Command.DeleteVolume("db", true, true)));
+
+            Await.until(
+                    "the deleted volume is trimmed",
+                    120,
+                    () ->
+                            ((Answer.Volume) cluster.client().ask(new Query.ReadVolume(db)))
+                                    .view()
+                                    .volume()
+                                    .trimmed());
+            try (NbdClient client = cluster.connect("server-2", "a")) {
+                client.write(0, new byte[size]);
+                assertArrayEquals(new byte[size], client.read(0, size), "zeros hide the parent");
+            }
+            try (NbdClient client = cluster.connect("server-3", "b")) {
+                assertArrayEquals(image, client.read(0, size));
+            }
+            Await.until(
+                    "one version is left", 120, () -> usedBytes(cluster) < allMirrors * 11 / 10);
+            clones.forEach(name -> assertTrue(view(cluster, name).volume().origin().isPresent()));
+
+            cluster.client().submit(new Command.DeleteVolume("a", true));
+            cluster.client().submit(new Command.DeleteVolume("b", true));
+            Await.until(
+                    "the last clone releases the volume",
+                    120,
+                    () ->
+                            cluster.client().ask(new Query.ReadVolume(db))
+                                            instanceof Answer.Rejected rejected
+                                    && rejected.code() == ErrorCode.NOT_FOUND);
+            try (NbdClient client = cluster.connect("server-1", "c")) {
+                assertArrayEquals(image, client.read(0, size));
             }
         }
     }
@@ -198,7 +274,7 @@ final class ClonesTest {
                                     new VolumePolicy(3, 1)));
             try (NbdClient client = cluster.connect("server-1", "test")) {
                 client.flush();
-                cluster.client().submit(new Command.DeleteSnapshot("db", "monday"));
+                flatten(cluster, "test");
                 Await.until(
                         "it is copied",
                         120,

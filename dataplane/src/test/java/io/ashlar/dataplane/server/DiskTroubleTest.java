@@ -136,6 +136,7 @@ class DiskTroubleTest {
 
             long start = System.nanoTime();
             closeFilesOf(cluster.deviceRow("server-3").id().toString());
+            client.trim(1 << 20, Blocks.SIZE);
             byte[] changed = random(3, 1 << 20);
             client.write(1 << 20, changed);
             client.flush();
@@ -200,8 +201,9 @@ class DiskTroubleTest {
     }
 
     /**
-     * The next write finds its file closed, as if the disk had gone: the JDK closes a channel whose
-     * thread is interrupted.
+     * Makes the device thread's next write fail, as if the disk had gone: the JDK closes a channel
+     * whose thread is interrupted. Follow it with a trim, which always runs on that thread; a data
+     * write may run on an event loop instead.
      */
     private static void closeFilesOf(String device) {
         String name = "device-" + device.substring(0, 8);

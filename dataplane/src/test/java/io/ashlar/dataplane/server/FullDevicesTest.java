@@ -8,6 +8,7 @@ import io.ashlar.common.config.ByteSize;
 import io.ashlar.dataplane.Await;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
@@ -34,7 +35,13 @@ class FullDevicesTest {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = new TestCluster(directory, FullDevicesTest::withSmallDevices);
+        // A lease that followed its client would change the epochs that the test compares.
+        cluster =
+                new TestCluster(
+                        directory,
+                        usual ->
+                                TestCluster.withLeaseFollowDelay(
+                                        withSmallDevices(usual), Duration.ZERO));
         cluster.createVolume("small", SMALL);
         cluster.createVolume("ballast", BALLAST);
     }

@@ -37,7 +37,7 @@ class LimitedVolumeTest {
     private static Callable<Void> writes(NbdClient client, int at) {
         return () -> {
             for (int i = 0; i < WRITES; i++) {
-                client.write(at, new byte[4096]);
+                client.write(at, NbdClient.nonZero(4096));
             }
             return null;
         };
@@ -60,7 +60,7 @@ class LimitedVolumeTest {
             cluster.createVolume("v", 8 << 20);
             try (NbdClient holder = cluster.connect("server-1", "v");
                     NbdClient elsewhere = cluster.connect("server-2", "v")) {
-                holder.write(0, new byte[4096]);
+                holder.write(0, NbdClient.nonZero(4096));
                 VolumeRow before = row(cluster);
                 VolumePolicy limited =
                         new VolumePolicy(
@@ -74,8 +74,8 @@ class LimitedVolumeTest {
                                         new Command.ConfigureVolume(
                                                 before.id(), before.policy(), limited)));
                 while (row(cluster).outgrown()) {
-                    holder.write(0, new byte[4096]);
-                    elsewhere.write(0, new byte[4096]);
+                    holder.write(0, NbdClient.nonZero(4096));
+                    elsewhere.write(0, NbdClient.nonZero(4096));
                 }
                 double due = 2.0 * WRITES / IOPS;
                 double took = secondsFor(threads, holder, elsewhere);

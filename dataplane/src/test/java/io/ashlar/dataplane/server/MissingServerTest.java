@@ -28,7 +28,7 @@ class MissingServerTest {
             try (NbdClient client = cluster.connect("server-1", "v")) {
                 cluster.stop("server-2");
                 cluster.stop("server-3");
-                client.write(0, new byte[4096]);
+                client.write(0, NbdClient.nonZero(4096));
                 client.flush();
             }
             Await.until("one in sync", 60, () -> cluster.inSync("v") == 1);

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /** A minimal NBD client: queue depth 1, simple replies, no negotiation. */
 final class NbdClient implements AutoCloseable {
@@ -34,6 +35,7 @@ final class NbdClient implements AutoCloseable {
 
     private static final int EXPORT_NAME = 1;
     private static final int GO = 7;
+    private static final int FLAG_READ_ONLY = 2;
     private static final int STRUCTURED_REPLY = 8;
     private static final int SET_META_CONTEXT = 10;
 
@@ -41,6 +43,7 @@ final class NbdClient implements AutoCloseable {
     private final DataInputStream in;
     private final DataOutputStream out;
     private final long size;
+    private final boolean readOnly;
     private long cookie;
 
     NbdClient(HostPort server, String volume) throws IOException {
@@ -79,7 +82,7 @@ final class NbdClient implements AutoCloseable {
         }
         option(EXPORT_NAME, name);
         size = in.readLong();
-        in.readUnsignedShort();
+        readOnly = (in.readUnsignedShort() & FLAG_READ_ONLY) != 0;
     }
 
     /** The message with which a server refuses {@code NBD_OPT_GO}. */
@@ -123,6 +126,10 @@ final class NbdClient implements AutoCloseable {
         }
     }
 
+    boolean readOnly() {
+        return readOnly;
+    }
+
     long size() {
         return size;
     }
@@ -148,6 +155,10 @@ final class NbdClient implements AutoCloseable {
 
     void trim(long offset, int length) throws IOException {
         request(0, 4, offset, length, new byte[0]);
+    }
+
+    void zero(long offset, int length) throws IOException {
+        request(0, 6, offset, length, new byte[0]);
     }
 
     private void request(int flags, int command, long offset, int length, byte[] data)
@@ -182,5 +193,12 @@ final class NbdClient implements AutoCloseable {
     @Override
     public void close() throws IOException {
         socket.close();
+    }
+
+    /** Returns data that takes space on a device, which zeros do not. */
+    static byte[] nonZero(int length) {
+        byte[] data = new byte[length];
+        Arrays.fill(data, (byte) 1);
+        return data;
     }
 }

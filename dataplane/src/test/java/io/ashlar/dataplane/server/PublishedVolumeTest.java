@@ -1,6 +1,8 @@
 package io.ashlar.dataplane.server;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,9 +12,11 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.VolumeView;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -25,6 +29,8 @@ class PublishedVolumeTest {
     private static final byte[] OLD = bytes(1);
     private static final byte[] NEW = bytes(2);
 
+    private static final int EPERM = 1;
+
     @TempDir private Path directory;
 
     private static byte[] bytes(int value) {
@@ -35,9 +41,17 @@ class PublishedVolumeTest {
 
     /** Publishes the volume to a node, and returns the export name for its clients. */
     private static String publish(TestCluster cluster, String node) {
-        Answer answer = cluster.client().submit(new Command.PublishVolume("v", node, false, false));
+        return publish(cluster, new Command.PublishVolume("v", node, false, false));
+    }
+
+    private static String share(TestCluster cluster, String node, boolean readOnly) {
+        return publish(cluster, new Command.PublishVolume("v", node, readOnly, true));
+    }
+
+    private static String publish(TestCluster cluster, Command.PublishVolume command) {
+        Answer answer = cluster.client().submit(command);
         VolumeView view = assertInstanceOf(Answer.Volume.class, answer, answer::toString).view();
-        return "v:" + view.volume().publications().of(node).orElseThrow().number();
+        return "v:" + view.volume().publications().of(command.node()).orElseThrow().number();
     }
 
     private static void unpublish(TestCluster cluster, String node) {
@@ -87,6 +101,66 @@ class PublishedVolumeTest {
             unpublish(cluster, "a");
             try (NbdClient anybody = cluster.connect("server-2", "v")) {
                 assertArrayEquals(OLD, anybody.read(0, 4096));
+            }
+        }
+    }
+
+    private static void assertReadOnly(NbdClient client) {
+        assertTrue(client.readOnly());
+        assertNotPermitted(() -> client.write(0, NEW));
+        assertNotPermitted(() -> client.trim(0, 4096));
+        assertNotPermitted(() -> client.zero(0, 4096));
+    }
+
+    private static void assertNotPermitted(Executable request) {
+        assertEquals(EPERM, assertThrows(NbdClient.Refused.class, request).error());
+    }
+
+    @Test
+    void aReadOnlyNodeChangesNothingThroughAnyServer() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory)) {
+            cluster.createVolume("v", 8 << 20);
+            String writable = share(cluster, "writer", false);
+            String readable = share(cluster, "reader", true);
+            try (NbdClient writer = cluster.connect("server-1", writable);
+                    NbdClient atHolder = cluster.connect("server-1", readable);
+                    NbdClient forwarded = cluster.connect("server-2", readable)) {
+                assertFalse(writer.readOnly());
+                writer.write(0, OLD);
+                assertReadOnly(atHolder);
+                assertReadOnly(forwarded);
+
+                // The writer becomes a reader, which also starts a new epoch for the other readers.
+                unpublish(cluster, "writer");
+                try (NbdClient again =
+                        cluster.connect("server-3", share(cluster, "writer", true))) {
+                    assertReadOnly(again);
+                    assertThrows(IOException.class, () -> writer.write(0, NEW));
+                    assertReadOnly(forwarded);
+                    assertArrayEquals(OLD, forwarded.read(0, 4096));
+                }
+            }
+        }
+    }
+
+    @Test
+    void readOnlyAccessHoldsWithoutTheMetadataGroup() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory)) {
+            cluster.createVolume("v", 8 << 20);
+            String writable = share(cluster, "writer", false);
+            String readable = share(cluster, "reader", true);
+            try (NbdClient writer = cluster.connect("server-1", writable)) {
+                writer.write(0, OLD);
+                try (NbdClient reader = cluster.connect("server-2", readable)) {
+                    cluster.silenceMetadata();
+                    for (String server : List.of("server-1", "server-2")) {
+                        try (NbdClient late = cluster.connect(server, readable)) {
+                            assertReadOnly(late);
+                        }
+                    }
+                    assertArrayEquals(OLD, reader.read(0, 4096));
+                    cluster.endSilence();
+                }
             }
         }
     }

@@ -62,13 +62,13 @@ class ServerMetricsTest {
             metrics.export();
             cluster.createVolume("db", 1 << 20);
             try (NbdClient client = cluster.connect("server-1", "db")) {
-                client.write(0, new byte[4096]);
+                client.write(0, NbdClient.nonZero(4096));
                 // Else a third server may take the volume over, to bring a slow mirror back.
                 Await.until("all are in sync", 60, () -> cluster.inSync("db") == 3);
             }
             cluster.stop("server-1");
             try (NbdClient client = cluster.connect(AT, "db")) {
-                client.write(4096, new byte[8192]);
+                client.write(4096, NbdClient.nonZero(8192));
                 await("volume", "db", "mirrorsMissing", missing -> missing.equals(1));
                 assertEquals(2, shown("volume", "db", "mirrorsInSync"));
                 assertEquals(1, cluster.count(AT, "coordinator.members.removed"));
@@ -97,7 +97,7 @@ class ServerMetricsTest {
             metrics.export();
             cluster.createVolume("db", 1 << 20);
             try (NbdClient client = cluster.connect(AT, "db")) {
-                client.write(0, new byte[4096]);
+                client.write(0, NbdClient.nonZero(4096));
                 Await.until(
                         "three ticks take a second", 60, () -> nanosOfTicks(3) >= 1_000_000_000L);
             }

@@ -59,10 +59,20 @@ final class TestCluster implements AutoCloseable {
 
     /** Every server is set up as {@code setUp} changes it. */
     TestCluster(Path directory, UnaryOperator<ServerConfig> setUp) throws IOException {
+        this(directory, setUp, UnaryOperator.identity());
+    }
+
+    /** Also changes the configuration of the metadata peer. */
+    TestCluster(
+            Path directory, UnaryOperator<ServerConfig> setUp, UnaryOperator<PeerConfig> setUpPeer)
+            throws IOException {
         this.directory = directory;
         this.setUp = setUp;
         metadata = freeAddress().toString();
-        parts.push(MetadataPeer.start(PeerConfig.of("m", "m@" + metadata, directory.resolve("m"))));
+        parts.push(
+                MetadataPeer.start(
+                        setUpPeer.apply(
+                                PeerConfig.of("m", "m@" + metadata, directory.resolve("m")))));
         client = new Patient(RaftMetadataClient.connect(metadata));
         parts.push(client);
         awaitGroup();
@@ -286,6 +296,15 @@ final class TestCluster implements AutoCloseable {
 
     /** Returns the same configuration with direct writes and inline I/O switched as given. */
     static ServerConfig withSwitches(ServerConfig usual, boolean directWrites, boolean inlineIo) {
+        return with(usual, directWrites, inlineIo, usual.leaseFollowDelay());
+    }
+
+    static ServerConfig withLeaseFollowDelay(ServerConfig usual, Duration delay) {
+        return with(usual, usual.directWrites(), usual.inlineIo(), delay);
+    }
+
+    private static ServerConfig with(
+            ServerConfig usual, boolean directWrites, boolean inlineIo, Duration leaseFollowDelay) {
         return new ServerConfig(
                 usual.server(),
                 usual.zone(),
@@ -304,6 +323,29 @@ final class TestCluster implements AutoCloseable {
                 usual.mapBytes(),
                 usual.advertised(),
                 directWrites,
-                inlineIo);
+                inlineIo,
+                leaseFollowDelay);
+    }
+
+    /** Returns the same configuration with a device of this size, and a scrub that rarely runs. */
+    static ServerConfig withDevice(ServerConfig usual, long bytes) {
+        return new ServerConfig(
+                usual.server(),
+                usual.zone(),
+                usual.directory(),
+                List.of(
+                        new ServerConfig.OneDevice(
+                                usual.directory().resolve("d"), new ByteSize(bytes))),
+                usual.metadata(),
+                usual.peer(),
+                usual.nbd(),
+                usual.nbdAlso(),
+                usual.nbdSocket(),
+                usual.shards(),
+                usual.timing(),
+                usual.resyncBytesPerSecond(),
+                new ServerConfig.Scrub(16L << 20, Duration.ofHours(1)),
+                usual.security(),
+                usual.mapBytes());
     }
 }

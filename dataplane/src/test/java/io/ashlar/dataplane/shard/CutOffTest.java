@@ -3,15 +3,11 @@ package io.ashlar.dataplane.shard;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.ashlar.common.config.HostPort;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.crypt.VolumeKey;
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ClusterId;
-import io.ashlar.common.id.DeviceId;
-import io.ashlar.common.id.ExtentId;
-import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.Await;
@@ -28,14 +24,8 @@ import io.ashlar.dataplane.net.wire.Identity;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.model.ExtentRow;
-import io.ashlar.metadata.model.Holder;
-import io.ashlar.metadata.model.Lease;
-import io.ashlar.metadata.model.LocationRow;
-import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumePolicy;
-import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -47,7 +37,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -63,8 +52,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 final class CutOffTest implements ControlPlane {
 
-    private static final MirrorId MIRROR = new MirrorId(1);
-    private static final ServerId OTHER = new ServerId("other");
     private static final Timing TIMING =
             Timing.of(
                     Duration.ofMillis(20),
@@ -118,27 +105,7 @@ final class CutOffTest implements ControlPlane {
     }
 
     private VolumeView view(ServerState state) {
-        ExtentRow extent = ExtentRow.born(new ExtentId(3), new VolumeId(2), 0, List.of(MIRROR));
-        VolumeRow volume =
-                new VolumeRow(
-                        extent.volume(),
-                        "v",
-                        1 << 20,
-                        1 << 20,
-                        List.of(extent.id()),
-                        new VolumePolicy(1, 1).withKey(key),
-                        new Lease(epoch, Optional.of(new Holder(shard.local().server(), 7))));
-        HostPort nowhere = new HostPort("127.0.0.1", 1);
-        return new VolumeView(
-                volume,
-                List.of(extent),
-                Map.of(
-                        MIRROR,
-                        new LocationRow(MIRROR, extent.id(), OTHER, new DeviceId(new UUID(3, 4)))),
-                Map.of(
-                        OTHER,
-                        new ServerRow(
-                                OTHER, new UUID(5, 6), "z", nowhere, nowhere, state, 8, false)));
+        return OneMirrorVolume.view(epoch, new VolumePolicy(1, 1).withKey(key), state);
     }
 
     /** What became of an attempt to attach. */

@@ -17,9 +17,13 @@ import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.Catalog;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -30,6 +34,11 @@ interface BugInjector {
 
     /** No bug. */
     BugInjector NONE = new BugInjector() {};
+
+    /** The metadata leader executes a command of its own, or an operator's. */
+    default Answer decides(Catalog catalog, Command command) {
+        return catalog.submit(command);
+    }
 
     /** The nonce of a new process. */
     default long nonce(Server server, long drawn) {
@@ -130,6 +139,16 @@ interface BugInjector {
     default void propose(
             CoordinatorEpoch from, Command.MemberChange change, RetriedCommand retriedCommand) {
         retriedCommand.begin();
+    }
+
+    /** The command that starts a move in the extent with this row. */
+    default Command startsMove(Command.MoveMirrors move, ExtentRow row) {
+        return move;
+    }
+
+    /** The servers' reports, as the leader's repairs see them. */
+    default Map<ServerId, ServerReport> repairsSee(Map<ServerId, ServerReport> reports) {
+        return reports;
     }
 
     /** Proposals reach the metadata group. */

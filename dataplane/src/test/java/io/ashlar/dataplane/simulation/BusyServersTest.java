@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.simulation;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.metadata.model.ExtentRow;
@@ -48,7 +47,10 @@ final class BusyServersTest {
         while (eventQueue.now() < until) {
             eventQueue.runUntil(eventQueue.now() + Nanos.millis(5));
             for (ExtentRow row : world.rows()) {
-                assertEquals(row.mirrors().size(), row.inSync().size(), "seed " + world.seed());
+                // During a move, the old or the new mirror is surplus.
+                int required = row.mirrors().size() - (row.move().isPresent() ? 1 : 0);
+                assertTrue(
+                        row.inSync().size() >= required, () -> "seed " + world.seed() + ": " + row);
             }
         }
     }

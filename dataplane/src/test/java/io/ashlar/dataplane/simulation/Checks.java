@@ -75,6 +75,7 @@ final class Checks implements Checker {
                         new P5LossIsTold(world),
                         new P6OnlyMembersServe(world),
                         new MinimumIsKept(world),
+                        new EnoughCopies(world, sequenced),
                         new MovesKeepRedundancy(world),
                         new P7ResyncIsExact(world),
                         new P8FullIsNotAFailure(world),

@@ -174,7 +174,20 @@ final class MetadataBugs {
     static final class NoMinimum extends OtherRows {
         @Override
         VolumeView granted(VolumeView v) {
-            return with(v, new VolumePolicy(v.volume().policy().mirrors(), 1));
+            VolumePolicy policy = v.volume().policy();
+            return with(v, new VolumePolicy(policy.mirrors(), 1).withMinCopies(policy.minCopies()));
+        }
+
+        @Override
+        ExtentRow other(ExtentRow row) {
+            return row;
+        }
+    }
+
+    static final class NoMinimumOfCopies extends OtherRows {
+        @Override
+        VolumeView granted(VolumeView v) {
+            return with(v, v.volume().policy().withMinCopies(1));
         }
 
         @Override

@@ -5,6 +5,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Catalog;
+import io.ashlar.metadata.catalog.MaintenanceExpiry;
 import io.ashlar.metadata.catalog.Repairs;
 import io.ashlar.metadata.catalog.Sessions;
 import io.ashlar.metadata.model.DeviceGeneration;
@@ -35,9 +36,10 @@ final class MetadataGroup {
     private final World world;
     private final EventQueue eventQueue;
     private final SeededRandom rng;
-    private final Catalog catalog = new Catalog(World.CLUSTER, SESSION);
+    private final Catalog catalog;
     private final Sessions sessions = new Sessions(SESSION);
     private final Repairs repairs = new Repairs();
+    private final Balancing balancing;
     private final Set<Sent> shrinking = new HashSet<>();
     private long shrinkSentAt = -LATEST;
     private int lossPercent;
@@ -46,8 +48,15 @@ final class MetadataGroup {
 
     MetadataGroup(World world) {
         this.world = world;
+        this.balancing = new Balancing(world);
         this.eventQueue = world.eventQueue();
         this.rng = world.rng().split();
+        this.catalog = new Catalog(World.CLUSTER, SESSION, this::millis);
+    }
+
+    /** The leader's wall clock. It starts at 1, because 0 means that the time is unknown. */
+    private long millis() {
+        return 1 + eventQueue.now() / Nanos.millis(1);
     }
 
     void begin() {
@@ -71,6 +80,10 @@ final class MetadataGroup {
         return catalog;
     }
 
+    Balancing balancing() {
+        return balancing;
+    }
+
     void lossPercent(int percent) {
         lossPercent = percent;
     }
@@ -85,6 +98,7 @@ final class MetadataGroup {
         if (down && !yes) {
             sessions.restart();
             repairs.restart();
+            balancing.leaderChanged();
         }
         down = yes;
     }
@@ -99,18 +113,23 @@ final class MetadataGroup {
                     .filter(row -> world.server(row.id()).refuses())
                     .forEach(row -> sessions.ended(row, eventQueue.now()));
             sessions.due(catalog.tables(), eventQueue.now()).forEach(this::own);
-            repairs.due(catalog.tables(), eventQueue.now()).forEach(this::own);
+            MaintenanceExpiry.due(catalog.tables(), millis()).forEach(this::own);
+            balancing.plan(repairs);
         }
         eventQueue.after(Nanos.millis(100), this::look);
     }
 
     /** Applies a command that the leader itself issues. */
-    void own(Command command) {
+    Answer own(Command command) {
         world.trace().add("metadata", command);
-        Answer answer = catalog.submit(command);
+        Answer answer = world.injector().decides(catalog, command);
+        if (answer instanceof Answer.Rejected) {
+            world.trace().add("metadata", answer);
+        }
         if (command instanceof Command.PlanMirrors plan && answer instanceof Answer.Done) {
             world.planned(plan.extent());
         }
+        return answer;
     }
 
     /** Applies an operator's override. Returns false if it is rejected or there is no leader. */

@@ -8,7 +8,8 @@ import java.util.Map;
 
 /**
  * Checks that slowness alone never takes an in-sync set below the volume's minimum, and that a
- * mirror removed as slow does not rejoin at once under the same coordinator.
+ * mirror removed as slow does not rejoin at once under the same coordinator, unless writes wait for
+ * it.
  */
 final class MinimumIsKept implements Checker {
 
@@ -34,6 +35,10 @@ final class MinimumIsKept implements Checker {
             left.put(
                     new Left(coordinatorEpoch, removal.extent(), removal.mirror()),
                     world.eventQueue().now());
+        }
+        if (note instanceof Note.MemberRemoved(ExtentId extent, _)
+                && world.copies(world.row(extent)) < world.setup().minCopies()) {
+            left.keySet().removeIf(was -> was.extent().equals(extent));
         }
         if (note instanceof Note.MemberAdded added) {
             Long since = left.remove(new Left(coordinatorEpoch, added.extent(), added.mirror()));

@@ -12,14 +12,20 @@ import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A simulated origin snapshot whose units all have one stamp. After a random time, the clone must
- * copy its remaining inherited blocks.
+ * A simulated origin snapshot whose units all have one stamp. After a random time, or when the
+ * metadata asks for it, the clone must copy its remaining inherited blocks.
  */
 final class ModelOrigin implements OriginSource {
+
+    /**
+     * From this epoch on, the metadata asks for the copy, as it does after {@code volume flatten}.
+     */
+    private static final long FLATTEN_EPOCH = 4;
 
     private final ServerProcess process;
     private final World world;
@@ -97,7 +103,9 @@ final class ModelOrigin implements OriginSource {
                 view.extents(),
                 view.locations(),
                 view.servers(),
-                view.snapshots());
+                view.snapshots(),
+                List.of(),
+                row.lease().epoch() >= FLATTEN_EPOCH);
     }
 
     private static boolean allInSync(CoordinatorEpoch coordinatorEpoch) {

@@ -448,6 +448,7 @@ final class Nemesis {
     void relent() {
         over = true;
         overrideScenario.relent();
+        world.metadata().balancing().relent();
         world.trace().add("nemesis", "relents");
         world.network().mendAll();
         world.network().slowest(Nanos.millis(2));

@@ -2,17 +2,22 @@ package io.ashlar.dataplane.simulation;
 
 import io.ashlar.common.id.KnownIds;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.MirrorMove;
+import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Planted bugs in moving and replacing mirrors. */
 final class PlacementBugs {
@@ -91,6 +96,29 @@ final class PlacementBugs {
             List<MirrorId> old = before.getOrDefault(query, on.mirrors());
             before.put(query, on.mirrors());
             return new Answer.MirrorsOn(old, KnownIds.below(Long.MAX_VALUE));
+        }
+    }
+
+    /** A move only adds a mirror and retires another, and is not stored in the extent's row. */
+    static final class MoveNotStored implements BugInjector {
+        @Override
+        public Command startsMove(Command.MoveMirrors move, ExtentRow row) {
+            return move.reason() == MirrorMove.Reason.OPERATOR
+                    ? move
+                    : new Command.PlanMirrors(
+                            row.id(),
+                            row.planVersion(),
+                            row.mirrors(),
+                            move.mirrors(),
+                            Optional.of(move.targets().getFirst()));
+        }
+    }
+
+    /** The free space of a move's target is checked only when the move starts. */
+    static final class TargetNotWatched implements BugInjector {
+        @Override
+        public Map<ServerId, ServerReport> repairsSee(Map<ServerId, ServerReport> reports) {
+            return Map.of();
         }
     }
 }

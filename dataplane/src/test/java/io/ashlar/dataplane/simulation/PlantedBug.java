@@ -42,12 +42,18 @@ enum PlantedBug {
     OLD_PROPOSALS_APPLY("H2: the epoch is not compared", MetadataBugs.AnyProposal::new),
     MINIMUM_IGNORED(
             "policy: a slow mirror is removed below the minimum", MetadataBugs.NoMinimum::new),
+    MIN_COPIES_IGNORED(
+            "policy: a write is acknowledged on too few copies",
+            MetadataBugs.NoMinimumOfCopies::new),
     RETIRED_TOO_EARLY(
             "a mirror retires before its replacement is in sync", PlacementBugs.TooEarly::new),
     NEW_MIRROR_TAKEN_FOR_OLD("a new mirror gets no full copy", PlacementBugs.NotNew::new),
     DROPPED_WHILE_MEMBER(
             "P6: a retiring mirror is deleted while in sync", PlacementBugs.DropsMember::new),
     NEWER_MIRROR_DROPPED("an outdated list of mirrors is trusted", PlacementBugs.OldList::new),
+    MOVE_NOT_STORED("repair undoes the balancer's move", PlacementBugs.MoveNotStored::new),
+    MOVE_TO_FULL_DEVICE(
+            "a move continues after its target has filled up", PlacementBugs.TargetNotWatched::new),
     ROOM_OF_LAST_APPEND("P8: a mirror reports outdated free space", FreeSpaceBugs.Own::new),
     ROOM_TO_THE_BRIM("P8: the reserve is reported as free space", FreeSpaceBugs.NoMargin::new),
     OLDER_SESSION_EXECUTED(
@@ -90,6 +96,11 @@ enum PlantedBug {
     CLONE_ADMITTED("H36: a cloned machine replaces a live server", RollbackBugs.AnyAddress::new),
     REPLACED_PROCESS_RETURNS(
             "H36: a replaced process registers again", RollbackBugs.AnyGeneration::new),
+    MAINTENANCE_IGNORES_OTHERS(
+            "two servers of an extent enter maintenance mode", MaintenanceBugs.OthersIgnored::new),
+    MAINTENANCE_ENDS_WITH_SESSION(
+            "a server that is down for maintenance is rebuilt",
+            MaintenanceBugs.EndsWithSession::new),
     LEASE_NOT_RELEASED(
             "H13: the lease of a used epoch is not released", LeaseBugs.NotReleased::new),
     CLIENTS_KEPT_AFTER_HANDOVER("attachments outlive their epoch", LeaseBugs.ClientsKept::new),

@@ -5,12 +5,19 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.DeviceGeneration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 
 /** A simulated machine. Its clock and device outlive its processes. */
 final class Server {
+
+    private static final int FIRST_PORT = 7200;
+
+    /** In the seeds that end in this digit, a server has another address after each restart. */
+    private static final int MOVING_SEEDS = 6;
 
     private final World world;
     private final int number;
@@ -21,6 +28,7 @@ final class Server {
     private long replacedAt;
     private Optional<ServerProcess> process = Optional.empty();
     private long processes;
+    private int port;
     private boolean cutFromMetadata;
     private boolean keptDown;
     private boolean dark;
@@ -33,6 +41,7 @@ final class Server {
                 new DriftingClock(
                         world.eventQueue(), world.rng().between(0, Nanos.seconds(1_000_000)));
         this.device = newDevice();
+        this.port = FIRST_PORT + number;
     }
 
     private ModelDevice newDevice() {
@@ -70,7 +79,25 @@ final class Server {
 
     /** Where other servers reach it. */
     HostPort address() {
-        return new HostPort("127.0.0.1", 7200 + number);
+        return new HostPort("127.0.0.1", port);
+    }
+
+    /** Whether it has another address after each restart. */
+    boolean moves() {
+        return world.seed() % 10 == MOVING_SEEDS;
+    }
+
+    /** Takes the first address that no process has, which may have been another server's. */
+    private void move() {
+        Set<Integer> taken = new HashSet<>(Set.of(port));
+        world.servers().stream()
+                .filter(other -> other.process.isPresent())
+                .forEach(other -> taken.add(other.port));
+        port = FIRST_PORT;
+        while (taken.contains(port)) {
+            port++;
+        }
+        world.trace().add(id.name(), "moves to " + address());
     }
 
     Command.RegisterServer registration(long nonce, HostPort at, DeviceGeneration generation) {
@@ -136,6 +163,9 @@ final class Server {
     void start() {
         if (process.isEmpty() && !keptDown) {
             processes++;
+            if (processes > 1 && moves()) {
+                move();
+            }
             world.trace().add(id.name(), "starts process " + processes);
             ServerProcess begun =
                     new ServerProcess(

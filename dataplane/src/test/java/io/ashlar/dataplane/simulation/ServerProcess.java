@@ -5,6 +5,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.lease.ControlPlane;
+import io.ashlar.dataplane.lease.MisplacedLease;
 import io.ashlar.dataplane.lease.VolumeHost;
 import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.MirrorReply;
@@ -18,6 +19,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.ServerReport;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
@@ -30,8 +32,7 @@ import java.util.function.Consumer;
 final class ServerProcess {
 
     /** The report of a healthy server that runs the current version. */
-    private static final ServerReport ABLE =
-            ServerReport.NONE.withAbilities(ServerReport.ABILITIES);
+    static final ServerReport ABLE = ServerReport.NONE.withAbilities(ServerReport.ABILITIES);
 
     private final Server server;
     private final World world;
@@ -160,10 +161,17 @@ final class ServerProcess {
     }
 
     private void heartbeat() {
+        if (!registered && server.moves()) {
+            // As in the real server: a heartbeat would keep the previous session from expiring.
+            register();
+            after(Nanos.millis(200), this::heartbeat);
+            return;
+        }
         world.metadata()
                 .ask(
                         this,
-                        new Query.Heartbeat(server.id(), nonce, ABLE),
+                        new Query.Heartbeat(
+                                server.id(), nonce, world.metadata().balancing().report(server)),
                         answer -> {
                             if (answer instanceof Answer.Heard heard) {
                                 heard(heard);
@@ -182,9 +190,42 @@ final class ServerProcess {
     /** The server's periodic polls. It reads the rows only of volumes that need attention. */
     private void lookAfterVolumes() {
         frontEnd.leases().unsettled().forEach(this::followPlan);
+        followClients();
         eachListed(new Query.ListReplanned(server.id()), this::followPlan);
         eachListed(new Query.ListNeglected(server.id()), id -> frontEnd.leases().host(id).care());
         after(world.rng().between(Nanos.millis(700), Nanos.millis(1300)), this::lookAfterVolumes);
+    }
+
+    /**
+     * Only some processes do so, because the others must keep forwarding for a long time. None does
+     * after the faults have ended, when a change of lease counts as a violation.
+     */
+    private void followClients() {
+        List<MisplacedLease> misplaced =
+                nonce % 3 == 0 && !world.calm()
+                        ? frontEnd.leases().misplaced(Duration.ofSeconds(1), _ -> true)
+                        : List.of();
+        for (MisplacedLease lease : misplaced) {
+            world.metadata()
+                    .ask(
+                            this,
+                            new Query.ListServers(true),
+                            answer -> {
+                                if (answer instanceof Answer.Servers cluster
+                                        && lease.canMove(cluster)
+                                        && !world.calm()) {
+                                    world.leaseFollows();
+                                    world.trace()
+                                            .add(
+                                                    server.id().name(),
+                                                    "lease follows its clients to "
+                                                            + lease.target());
+                                    frontEnd.leases()
+                                            .host(lease.volume().id())
+                                            .followClients(lease);
+                                }
+                            });
+        }
     }
 
     private void eachListed(Query query, Consumer<VolumeId> action) {

@@ -20,6 +20,7 @@ import java.time.Duration;
  * @param faultsFor how long faults are injected, in nanoseconds
  * @param clones whether the volumes are clones, which eventually copy their origin
  * @param idleAfter the delay before an idle extent stops renewing its read leases, in nanoseconds
+ * @param minCopies the volumes' minimum number of copies
  */
 record Setup(
         int servers,
@@ -35,7 +36,8 @@ record Setup(
         Duration repairAfter,
         long faultsFor,
         boolean clones,
-        long idleAfter) {
+        long idleAfter,
+        int minCopies) {
 
     static Setup draw(SeededRandom rng) {
         int servers = (int) rng.between(2, 5);
@@ -55,7 +57,8 @@ record Setup(
                 Duration.ofMillis(rng.between(500, 6000)),
                 rng.between(Nanos.seconds(4), Nanos.seconds(14)),
                 rng.oneIn(4),
-                rng.oneIn(2) ? Timing.DEFAULT.idleAfter() : Nanos.millis(rng.between(1, 60)));
+                rng.oneIn(2) ? Timing.DEFAULT.idleAfter() : Nanos.millis(rng.between(1, 60)),
+                mirrors > 1 && rng.oneIn(5) ? (int) rng.between(2, mirrors) : 1);
     }
 
     /** Units of each volume. */

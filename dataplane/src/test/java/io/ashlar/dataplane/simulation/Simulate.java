@@ -8,11 +8,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** The entry point of {@code ops/simulate}. */
 final class Simulate {
@@ -22,11 +26,29 @@ final class Simulate {
     /** Progress is printed each time after this many seeds. */
     private static final int PROGRESS_EVERY = 2_000;
 
+    private static final Set<String> OPTIONS =
+            Set.of(
+                    "--from",
+                    "--lines",
+                    "--minutes",
+                    "--planted",
+                    "--replay",
+                    "--save",
+                    "--seeds",
+                    "--threads");
+
     private Simulate() {}
 
     /** Runs seeds; exits with 1 if one of them finds a violation. */
     public static void main(String[] args) {
         Map<String, String> options = parse(args);
+        if (!OPTIONS.containsAll(options.keySet())) {
+            System.err.println(
+                    "simulate: the options are "
+                            + new TreeSet<>(OPTIONS)
+                            + "; the script explains them");
+            System.exit(2);
+        }
         long from = number(options, "--from", 1);
         int threads = (int) number(options, "--threads", 1);
         boolean clean;
@@ -163,10 +185,13 @@ final class Simulate {
                     }
                 };
         try (ExecutorService workers = Executors.newFixedThreadPool(threads)) {
-            for (int i = 0; i < threads; i++) {
-                workers.execute(worker);
-            }
-        } // waits for them
+            // A worker's exception ends the program with an error.
+            CompletableFuture.allOf(
+                            Stream.generate(() -> CompletableFuture.runAsync(worker, workers))
+                                    .limit(threads)
+                                    .toArray(CompletableFuture<?>[]::new))
+                    .join();
+        }
         return tally.print();
     }
 

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One simulation run. Its phases are: faults under load; recovery without faults; load without the
- * metadata group (P9); load with full devices (P8); draining until the cluster is quiet; and
- * reading the snapshots.
+ * One simulation run. Its phases are: faults under load; recovery without faults; in some runs, a
+ * reboot in maintenance mode; load without the metadata group (P9); load with full devices (P8);
+ * draining until the cluster is quiet; and reading the snapshots.
  */
 final class Simulation {
 
@@ -63,6 +63,9 @@ final class Simulation {
     /** The longest request latency while only the metadata group is down. */
     private static final long P9_BOUND = Nanos.seconds(1);
 
+    /** The longest time that a handover takes without faults, retries included. */
+    private static final long HANDOVER_TIME = Nanos.seconds(2);
+
     /** The longest request latency while devices are full, or just after. */
     private static final long P8_BOUND = Nanos.seconds(1);
 
@@ -70,12 +73,14 @@ final class Simulation {
     private final World world;
     private final EventQueue eventQueue;
     private final Nemesis nemesis;
+    private final MaintenanceOperator operator;
 
     private Simulation(long seed, BugInjector injector, int traceLines) {
         this.seed = seed;
         this.world = new World(seed, injector, traceLines);
         this.eventQueue = world.eventQueue();
         this.nemesis = new Nemesis(world);
+        this.operator = new MaintenanceOperator(world);
     }
 
     static Outcome run(long seed, BugInjector injector) {
@@ -93,11 +98,13 @@ final class Simulation {
             begin();
             eventQueue.runUntil(world.setup().faultsFor());
             nemesis.relent();
+            operator.relent();
             recover();
             if (world.idlePeriod().lasts()) {
                 world.idlePeriod().end();
                 recover(); // some faults show only under load
             }
+            operator.reboot(() -> unserved(Nanos.millis(200)).isEmpty(), this::recover);
             world.snapshotter().stop();
             surviveWithoutMetadata();
             surviveFullDevices();
@@ -123,6 +130,7 @@ final class Simulation {
         world.servers().forEach(Server::start);
         world.clients().forEach(Client::connect);
         nemesis.begin();
+        operator.begin();
         world.idlePeriod().plan(world.rng().split(), world.setup().faultsFor());
         world.snapshotter().begin();
         sample();
@@ -178,6 +186,7 @@ final class Simulation {
     }
 
     private void surviveWithoutMetadata() {
+        long began = eventQueue.now();
         long before = world.completions();
         world.metadata().down(true);
         serveFor(Nanos.seconds(3), P9_BOUND, "P9 no metadata needed");
@@ -185,11 +194,15 @@ final class Simulation {
             throw new Violation("P9 no metadata needed", "nothing was answered");
         }
         world.metadata().down(false);
+        world.becameCalm();
+        if (world.leaseFollowedSince(began - HANDOVER_TIME)) {
+            // The outage may have delayed that handover. It must end before the next phase.
+            serveFor(HANDOVER_TIME, P9_BOUND, "P9 no metadata needed");
+        }
     }
 
     /** Full devices must change neither a lease nor an in-sync set. */
     private void surviveFullDevices() {
-        world.becameCalm();
         List<Long> epochs = leaseEpochs();
         List<List<MirrorId>> inSync = inSync();
         SeededRandom rng = new SeededRandom(seed);

@@ -29,6 +29,13 @@ final class SimulationTest {
         assertTrue(outcome.clean(), outcome::report);
     }
 
+    /** A drain that is undone leaves a surplus mirror, which is in sync before a move's target. */
+    @Test
+    void aMoveMayEndOnTheMirrorOfAnUndoneDrain() {
+        Simulation.Outcome outcome = Simulation.run(2_026_726_249L, BugInjector.NONE);
+        assertTrue(outcome.clean(), outcome::report);
+    }
+
     @Test
     void runsASeedTheSameWayEveryTime() {
         Simulation.Outcome once = Simulation.run(7, BugInjector.NONE);

@@ -7,6 +7,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.ExtentRow;
@@ -21,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 
@@ -52,6 +54,7 @@ final class World {
     private final Snapshotter snapshotter;
     private long completed;
     private boolean calm;
+    private OptionalLong leaseFollowedAt = OptionalLong.empty();
     private boolean allIsWell;
 
     World(long seed, BugInjector injector, int traceLines) {
@@ -85,6 +88,9 @@ final class World {
         for (Server server : serverList) {
             metadata.catalog()
                     .submit(server.registration(1, server.address(), DeviceGeneration.NONE));
+            if (setup.minCopies() > 1) {
+                metadata.catalog().ask(new Query.Heartbeat(server.id(), 1, ServerProcess.ABLE));
+            }
         }
         metadata.catalog()
                 .submit(new Command.Configure(new ClusterSettings(0, setup.repairAfter())));
@@ -99,7 +105,8 @@ final class World {
                                         "v" + number,
                                         setup.extents() * setup.extentBytes(),
                                         setup.extentBytes(),
-                                        new VolumePolicy(setup.mirrors(), setup.minInSync())));
+                                        new VolumePolicy(setup.mirrors(), setup.minInSync())
+                                                .withMinCopies(setup.minCopies())));
         if (!(made instanceof Answer.Volume(VolumeView view))) {
             throw new IllegalStateException("no volume: " + made);
         }
@@ -269,6 +276,11 @@ final class World {
                 .filter(stored -> !stored.fromImage());
     }
 
+    /** The number of servers with an in-sync mirror. */
+    long copies(ExtentRow row) {
+        return row.inSync().stream().map(mirror -> location(mirror).server()).distinct().count();
+    }
+
     /** The in-sync mirrors of an extent that exist and are not suspect. */
     List<ModelMirror> trustedMembers(ExtentId extent) {
         List<ModelMirror> trusted = new ArrayList<>(); // hot path: no streams
@@ -307,6 +319,16 @@ final class World {
 
     void becameCalm() {
         calm = true;
+    }
+
+    /** Records that a server has begun to hand a lease to the server of its clients. */
+    void leaseFollows() {
+        leaseFollowedAt = OptionalLong.of(eventQueue.now());
+    }
+
+    /** Whether such a handover began at or after this time. */
+    boolean leaseFollowedSince(long time) {
+        return leaseFollowedAt.isPresent() && leaseFollowedAt.getAsLong() >= time;
     }
 
     /** Whether, after the faults, every volume was served and fully redundant at the last check. */

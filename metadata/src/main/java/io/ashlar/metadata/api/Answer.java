@@ -13,6 +13,7 @@ import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.MoveView;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.RunnerRow;
@@ -69,6 +70,33 @@ public sealed interface Answer {
         /** Copies the list. */
         public Schedules {
             schedules = List.copyOf(schedules);
+        }
+    }
+
+    /**
+     * The state of the balancer.
+     *
+     * @param pause why it waits; empty if it does not
+     * @param spread the largest difference in fill between two devices of one class, from 0 to 1
+     * @param running the moves that are in progress
+     * @param planned the moves that it would make next if nothing paused it; empty unless they were
+     *     asked for
+     * @param problems the drains of devices that cannot complete
+     */
+    record Balance(
+            boolean enabled,
+            String pause,
+            double spread,
+            List<MoveView> running,
+            List<MoveView> planned,
+            List<Problem> problems)
+            implements Answer {
+
+        /** Copies the lists. */
+        public Balance {
+            running = List.copyOf(running);
+            planned = List.copyOf(planned);
+            problems = List.copyOf(problems);
         }
     }
 
@@ -158,6 +186,15 @@ public sealed interface Answer {
             Map<ServerId, ServerReport> reports,
             List<Problem> problems)
             implements Answer {
+
+        /** Returns the sorted names of the servers that report a lower feature level. */
+        public List<String> below(int abilities) {
+            return reports.entrySet().stream()
+                    .filter(report -> report.getValue().abilities() < abilities)
+                    .map(report -> report.getKey().name())
+                    .sorted()
+                    .toList();
+        }
 
         /** Creates an answer without reports and problems. */
         public Servers(List<ServerRow> servers, List<DeviceRow> devices, List<Usage> usage) {
@@ -456,4 +493,28 @@ public sealed interface Answer {
      * @param events the highest {@code Event.level()} that the peer can apply
      */
     record Abilities(int events) implements Answer {}
+
+    /**
+     * A server's progress into or out of maintenance mode. Each list has volume names, sorted.
+     *
+     * @param risk why the server should not be stopped now, according to the check of its
+     *     maintenance window; empty if it may be stopped, or is not in maintenance mode
+     * @param leases the volumes that it still coordinates and that another server can take
+     * @param resyncing the volumes with a mirror on one of its online devices that is not in sync
+     * @param failed the volumes with a mirror on one of its failed devices
+     */
+    record MaintenanceStatus(
+            ServerRow server,
+            String risk,
+            List<String> leases,
+            List<String> resyncing,
+            List<String> failed)
+            implements Answer {
+        /** Copies the lists. */
+        public MaintenanceStatus {
+            leases = List.copyOf(leases);
+            resyncing = List.copyOf(resyncing);
+            failed = List.copyOf(failed);
+        }
+    }
 }

@@ -12,14 +12,18 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.ClusterSettings;
+import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.InSyncMirror;
+import io.ashlar.metadata.model.MaintenanceWindow;
+import io.ashlar.metadata.model.MirrorMove;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.VolumePolicy;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -92,9 +96,17 @@ public sealed interface Command {
      * @param force whether to delete the volume even if a live coordinator holds its lease, or it
      *     is published to a node
      * @param snapshots whether to delete its snapshots too; if false, the command is refused for a
-     *     volume that has snapshots
+     *     volume that has snapshots, unless they are kept
+     * @param keepSnapshots whether its snapshots outlive it. They can then still be read, cloned
+     *     and deleted, and the volume's name is reserved until the last of them is deleted
      */
-    record DeleteVolume(String name, boolean force, boolean snapshots) implements Command {
+    record DeleteVolume(String name, boolean force, boolean snapshots, boolean keepSnapshots)
+            implements Command {
+
+        /** Creates a command that keeps no snapshots. */
+        public DeleteVolume(String name, boolean force, boolean snapshots) {
+            this(name, force, snapshots, false);
+        }
 
         /** Creates a command that is refused if the volume has snapshots. */
         public DeleteVolume(String name, boolean force) {
@@ -303,6 +315,18 @@ public sealed interface Command {
     record OriginCopied(VolumeId volume, long epoch) implements Command {}
 
     /**
+     * Asks a clone to copy its parent's data in the background, and then to drop the parent. Does
+     * nothing to a volume without a parent.
+     */
+    record FlattenVolume(VolumeId volume) implements Command {}
+
+    /**
+     * A coordinator reports that it has durably trimmed a deleted volume, whose snapshots are kept
+     * for clones.
+     */
+    record RecordTrimmed(VolumeId volume) implements Command {}
+
+    /**
      * Deletes a snapshot. Devices reclaim its space in the background. If it has clones, its data
      * stays until they have copied it.
      */
@@ -365,6 +389,13 @@ public sealed interface Command {
 
     /** Records that a device has failed, or is online again. */
     record ReportDevice(ServerId server, DeviceId device, boolean failed) implements Command {}
+
+    /**
+     * Marks a device as slow, or clears the mark. The leader issues it.
+     *
+     * @param evidence the measured latencies, for the cluster event
+     */
+    record SetDeviceSlow(DeviceId device, boolean slow, String evidence) implements Command {}
 
     /**
      * Acquires a volume's lease in the next epoch. The lease is granted if it is free, if its
@@ -471,6 +502,22 @@ public sealed interface Command {
     record DrainServer(ServerId server, boolean draining) implements Command {}
 
     /**
+     * Puts a server into maintenance mode. Refused with {@code CONFLICT} if its volumes would keep
+     * too few copies without it. If the server is in maintenance mode already, the window is
+     * renewed without that check, so that a repeated command succeeds.
+     *
+     * @param duration the time from now after which maintenance mode expires
+     */
+    record EnterMaintenance(ServerId server, Duration duration, MaintenanceWindow.Check check)
+            implements Command {}
+
+    /** Ends a server's maintenance window, expired or not. Succeeds if it has none. */
+    record ExitMaintenance(ServerId server) implements Command {}
+
+    /** Internal to the leader: marks the maintenance window that ends at this time as expired. */
+    record ExpireMaintenance(ServerId server, long untilMillis) implements Command {}
+
+    /**
      * Removes a server permanently, which frees its name. Refused while it is alive or has mirrors.
      */
     record RemoveServer(ServerId server) implements Command {}
@@ -478,8 +525,41 @@ public sealed interface Command {
     /** Removes a failed device. Refused while it has mirrors. */
     record RemoveDevice(ServerId server, DeviceId device) implements Command {}
 
+    /**
+     * Assigns a class to a device. An operator's change is refused if a mirror that needs the
+     * current class would have no other device.
+     */
+    record SetDeviceClass(
+            ServerId server, DeviceId device, DeviceClass deviceClass, DeviceClass.Source source)
+            implements Command {}
+
     /** Replaces the cluster's settings. */
     record Configure(ClusterSettings settings) implements Command {}
+
+    /** Enables or disables the balancer. Moves that are in progress continue. */
+    record SwitchBalancer(boolean enabled) implements Command {}
+
+    /**
+     * Starts or stops moving all mirrors off a device. Starting is refused unless other devices can
+     * take them all.
+     */
+    record DrainDevice(ServerId server, DeviceId device, boolean draining) implements Command {}
+
+    /**
+     * Starts to move mirrors to other devices. If one of them cannot move, none does.
+     *
+     * @param mirrors 1 to 4,096 mirrors of distinct extents
+     * @param targets the devices among which the leader chooses a target for each mirror
+     */
+    record MoveMirrors(List<MirrorId> mirrors, List<DeviceId> targets, MirrorMove.Reason reason)
+            implements Command {
+
+        /** Copies the lists. */
+        public MoveMirrors {
+            mirrors = List.copyOf(mirrors);
+            targets = List.copyOf(targets);
+        }
+    }
 
     /**
      * Internal to the leader: changes the list of an extent's mirrors.

@@ -15,13 +15,20 @@ import java.util.UUID;
 public sealed interface Query {
 
     /**
-     * Lists volumes that are not deleted. Use {@link VolumePages} for long lists.
+     * Lists volumes. Use {@link VolumePages} for long lists.
      *
      * @param health whether to include each volume's counts of in-sync and reachable mirrors, which
      *     requires reading the row of every extent
      * @param selection the volumes to list
+     * @param retained whether to include the deleted volumes whose snapshots were kept
      */
-    record ListVolumes(boolean health, VolumeSelection selection) implements Query {
+    record ListVolumes(boolean health, VolumeSelection selection, boolean retained)
+            implements Query {
+
+        /** Lists the selected volumes that are not deleted. */
+        public ListVolumes(boolean health, VolumeSelection selection) {
+            this(health, selection, false);
+        }
 
         /** Lists all volumes. */
         public ListVolumes(boolean health) {
@@ -34,8 +41,18 @@ public sealed interface Query {
         }
     }
 
-    /** Reads a volume by name. */
-    record ShowVolume(String name) implements Query {}
+    /**
+     * Reads a volume by name.
+     *
+     * @param retained whether to find a deleted volume too, if its snapshots were kept
+     */
+    record ShowVolume(String name, boolean retained) implements Query {
+
+        /** Reads a volume that is not deleted. */
+        public ShowVolume(String name) {
+            this(name, false);
+        }
+    }
 
     /** Reads a volume by id. */
     record ReadVolume(VolumeId volume) implements Query {}
@@ -66,6 +83,13 @@ public sealed interface Query {
 
     /** Lists all snapshot schedules. */
     record ListSchedules() implements Query {}
+
+    /**
+     * Asks for the balancer's state, which is answered with {@link Answer.Balance}.
+     *
+     * @param plan whether to include the moves that it would make next
+     */
+    record ShowBalance(boolean plan) implements Query {}
 
     /**
      * Lists backup jobs, the runners that execute them, and the last good backups of volumes.
@@ -219,4 +243,7 @@ public sealed interface Query {
             this(server, nonce, ServerReport.NONE);
         }
     }
+
+    /** Asks what remains to be done before a server can be stopped, or after it has returned. */
+    record ShowMaintenance(ServerId server) implements Query {}
 }

@@ -26,6 +26,12 @@ public final class VolumePages {
         this.group = group;
     }
 
+    /** Returns pages that also list the deleted volumes whose snapshots were kept. */
+    public VolumePages withRetained() {
+        return new VolumePages(query ->
+                group.apply(new Query.ListVolumes(query.health(), query.selection(), true)));
+    }
+
     /** Returns all volumes in one list. */
     public Answer.Volumes all(boolean health) {
         return all(health, VolumeSelection.ALL);

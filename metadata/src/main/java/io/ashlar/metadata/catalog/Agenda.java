@@ -1,6 +1,7 @@
 package io.ashlar.metadata.catalog;
 
 import io.ashlar.common.crypt.MasterId;
+import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
@@ -8,6 +9,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.catalog.query.CoordinatorWork;
 import io.ashlar.metadata.catalog.rules.EndedSnapshots;
+import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.VolumeRow;
@@ -32,6 +34,7 @@ import java.util.Set;
  * @param snapshotsEnded the number of snapshots removed so far
  * @param elsewhere for each server, how many of the removed snapshots were stored only on other
  *     servers; the server is not notified of those
+ * @param slow the slow devices; a change of them counts as a change of the servers table
  */
 public record Agenda(
         Set<ServerId> called,
@@ -39,7 +42,19 @@ public record Agenda(
         long serversSince,
         long ended,
         long snapshotsEnded,
-        Map<ServerId, Long> elsewhere) {
+        Map<ServerId, Long> elsewhere,
+        Set<DeviceId> slow) {
+
+    /** Creates an agenda without slow devices. */
+    public Agenda(
+            Set<ServerId> called,
+            List<ServerRow> servers,
+            long serversSince,
+            long ended,
+            long snapshotsEnded,
+            Map<ServerId, Long> elsewhere) {
+        this(called, servers, serversSince, ended, snapshotsEnded, elsewhere, Set.of());
+    }
 
     /**
      * A volume with more extents than this is assumed to be on every server, because finding its
@@ -67,9 +82,10 @@ public record Agenda(
     public static Agenda of(
             TablesView tables, Observed observed, long appliedIndex, Optional<Agenda> before) {
         List<ServerRow> servers = tables.servers().rows();
+        Set<DeviceId> slow = DeviceRow.slowIds(tables.devices().rows());
         long since =
                 before.map(last ->
-                                last.servers.equals(servers)
+                                last.servers.equals(servers) && last.slow.equals(slow)
                                         ? last.serversSince
                                         : Math.max(appliedIndex, last.serversSince + 1))
                         .orElse(appliedIndex);
@@ -79,7 +95,8 @@ public record Agenda(
                 since,
                 tables.tally().mirrorsGone() + tables.cluster().snapshotsEnded(),
                 tables.cluster().snapshotsEnded(),
-                before.map(last -> last.countElsewhere(tables, servers)).orElse(Map.of()));
+                before.map(last -> last.countElsewhere(tables, servers)).orElse(Map.of()),
+                slow);
     }
 
     /**

@@ -16,6 +16,7 @@ import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.MaintenanceWindow;
 import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.NewsRange;
 import io.ashlar.metadata.model.NewsRow;
@@ -161,15 +162,19 @@ public final class Chronicle {
                                             ? NewsKind.SERVER_DRAINING
                                             : NewsKind.SERVER_UNDRAINED,
                                     e.server());
+            case Event.MaintenanceChanged e -> maintenance(e);
             case Event.ServerRemoved e -> server(NewsKind.SERVER_REMOVED, e.server());
+            case Event.DeviceSlowChanged e -> slow(e);
             case Event.DeviceReported e -> devices(e.server());
             case Event.DeviceRemoved e -> devices(e.server());
-            case Event.SettingsChanged _ ->
+            case Event.SettingsChanged _, Event.BalancerSwitched _ ->
                     () -> List.of(row(NewsKind.SETTINGS_CHANGED, "", "", "", 0, ""));
             case Event.ClusterFormed _ -> NOTHING;
             case Event.LeaseReleased _ -> NOTHING;
             case Event.FlushesRecorded _ -> NOTHING;
-            case Event.MirrorsPlanned _ -> NOTHING;
+            case Event.MirrorsPlanned e -> MoveClusterEvents.ended(tables, e, atMillis);
+            case Event.MovesStarted _ -> NOTHING;
+            case Event.DeviceDraining e -> MoveClusterEvents.draining(tables, e, atMillis);
             case Event.SnapshotsPlanned _ -> NOTHING;
             case Event.SnapshotTaken _ -> NOTHING;
             case Event.SnapshotAdvanced _ -> NOTHING;
@@ -177,8 +182,11 @@ public final class Chronicle {
             case Event.ScheduleRemoved _ -> NOTHING;
             case Event.ScheduleFired _ -> NOTHING;
             case Event.OriginLeft _ -> NOTHING;
+            case Event.FlattenRequested _ -> NOTHING;
+            case Event.VolumeTrimmed _ -> NOTHING;
             case Event.VolumePublished _ -> NOTHING;
             case Event.VolumeConfigured _ -> NOTHING;
+            case Event.DeviceClassSet _ -> NOTHING;
         };
     }
 
@@ -193,6 +201,24 @@ public final class Chronicle {
 
     private Supplier<List<NewsRow>> server(NewsKind kind, ServerId server) {
         return () -> List.of(row(kind, "", server.name(), "", 0, ""));
+    }
+
+    private Supplier<List<NewsRow>> maintenance(Event.MaintenanceChanged e) {
+        if (e.next().isEmpty()) {
+            return server(NewsKind.MAINTENANCE_EXITED, e.server());
+        }
+        MaintenanceWindow window = e.next().get();
+        NewsKind kind =
+                window.expired() ? NewsKind.MAINTENANCE_EXPIRED : NewsKind.MAINTENANCE_ENTERED;
+        return () ->
+                List.of(
+                        row(
+                                kind,
+                                "",
+                                e.server().name(),
+                                "",
+                                window.expired() ? 0 : window.untilMillis(),
+                                ""));
     }
 
     /** Records the deletion of a snapshot, unless it was only planned and never taken. */
@@ -289,6 +315,20 @@ public final class Chronicle {
                                 e.made().operator() + ": " + e.made().reason()));
     }
 
+    private Supplier<List<NewsRow>> slow(Event.DeviceSlowChanged e) {
+        return () -> {
+            DeviceRow device = tables.devices().get(e.device()).orElseThrow();
+            return List.of(
+                    row(
+                            e.slow() ? NewsKind.DEVICE_SLOW : NewsKind.DEVICE_NO_LONGER_SLOW,
+                            "",
+                            device.server().name(),
+                            device.path(),
+                            0,
+                            e.evidence()));
+        };
+    }
+
     private Supplier<List<NewsRow>> rolledBack(Event.MirrorsRolledBack e) {
         List<NewsRow> news =
                 tables
@@ -333,13 +373,13 @@ public final class Chronicle {
             }
             String volume = name(old.volume());
             for (MirrorId mirror : old.inSync()) {
-                if (!now.inSync().contains(mirror)) {
+                if (!now.inSync().contains(mirror) && !MoveClusterEvents.isStep(old, now, mirror)) {
                     moved.merge(
                             new Moved(volume, NewsKind.MIRROR_LEFT, server(mirror)), 1L, Long::sum);
                 }
             }
             for (MirrorId mirror : now.inSync()) {
-                if (!old.inSync().contains(mirror)) {
+                if (!old.inSync().contains(mirror) && !MoveClusterEvents.isStep(old, now, mirror)) {
                     moved.merge(
                             new Moved(volume, NewsKind.MIRROR_RETURNED, server(mirror)),
                             1L,

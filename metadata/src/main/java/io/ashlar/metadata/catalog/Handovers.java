@@ -8,6 +8,8 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.KeyHolders;
 import io.ashlar.metadata.catalog.rules.LeaseRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.model.CoordinatorChoice;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.Lease;
@@ -18,18 +20,19 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Tracks requests to hand a volume over to another server. The leader passes each request to the
- * lease holder in the answer to its next heartbeat. A draining server is told to hand over all its
- * volumes.
+ * lease holder in the answer to its next heartbeat. A server that is draining or in maintenance
+ * mode is told to hand over all its volumes.
  *
  * <p>Requests are kept only in the leader's memory, so they are lost if the leader changes. The
  * requester therefore repeats its request until the lease holder has released the lease. The tables
@@ -65,13 +68,7 @@ public final class Handovers {
     }
 
     private static Answer planned(TablesView tables, Observed observed, Query.WantHandover query) {
-        VolumeRow volume =
-                tables.names()
-                        .get(query.volume())
-                        .flatMap(tables.volumes()::get)
-                        .orElseThrow(() ->
-                                new Refusal(
-                                        ErrorCode.NOT_FOUND, "no volume '" + query.volume() + "'"));
+        VolumeRow volume = Views.named(tables, query.volume());
         if (LeaseRule.basis(tables, volume.lease()).isPresent()) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
@@ -85,7 +82,7 @@ public final class Handovers {
                         .orElseThrow(() ->
                                 new Refusal(
                                         ErrorCode.UNAVAILABLE,
-                                        "no other server can take volume '%s': it must be alive, reachable and not draining, and have the volume's master key if there is one"
+                                        "no other server can take volume '%s': it must be alive, reachable, not draining and not in maintenance mode, and have the volume's master key if there is one"
                                                 .formatted(volume.name())));
         ServerRow row =
                 tables.servers()
@@ -97,29 +94,37 @@ public final class Handovers {
                     ErrorCode.UNAVAILABLE,
                     "server '%s' is not alive; choose another".formatted(to));
         }
+        if (row.inMaintenance() && !to.equals(from)) {
+            throw new Refusal(
+                    ErrorCode.CONFLICT,
+                    "server '%s' is in maintenance mode; choose another".formatted(to));
+        }
         KeyHolders.check(observed.reports(), volume, to);
         return new Answer.Handover(volume.id(), volume.lease().epoch(), from, to);
     }
 
-    /** Chooses the eligible server with the most in-sync mirrors of the volume. */
+    /** Chooses among the other servers that can take the volume. */
     private static Optional<ServerId> target(
             TablesView tables, Observed observed, VolumeRow volume, ServerId from) {
-        Map<ServerId, Integer> mirrors = new HashMap<>();
+        Set<ServerId> mirrors = new HashSet<>();
         for (var id : volume.extents()) {
             ExtentRow extent = tables.extents().get(id).orElseThrow();
             for (var mirror : extent.inSync()) {
-                mirrors.merge(
-                        tables.locations().get(mirror).orElseThrow().server(), 1, Integer::sum);
+                mirrors.add(tables.locations().get(mirror).orElseThrow().server());
             }
         }
+        List<ServerRow> eligible =
+                candidates(tables, observed, from)
+                        .filter(row -> KeyHolders.canServe(observed.reports(), volume, row.id()))
+                        .toList();
+        return new CoordinatorChoice(volume.id(), Optional.empty(), mirrors).best(eligible);
+    }
+
+    private static Stream<ServerRow> candidates(
+            TablesView tables, Observed observed, ServerId from) {
         return tables.servers().rows().stream()
-                .filter(row -> row.state() == ServerState.ALIVE && !row.draining())
-                .map(ServerRow::id)
-                .filter(server -> !server.equals(from) && !observed.cutOff().contains(server))
-                .filter(server -> KeyHolders.canServe(observed.reports(), volume, server))
-                .max(
-                        Comparator.<ServerId>comparingInt(server -> mirrors.getOrDefault(server, 0))
-                                .thenComparing(Comparator.reverseOrder()));
+                .filter(ServerRow::inService)
+                .filter(row -> !row.id().equals(from) && !observed.cutOff().contains(row.id()));
     }
 
     /** Records a request for delivery to the lease holder. */
@@ -145,24 +150,33 @@ public final class Handovers {
                         .map(Request::handover)
                         .filter(handover -> handover.from().equals(holder))
                         .collect(Collectors.toCollection(ArrayList::new));
-        if (tables.servers().get(holder).filter(ServerRow::draining).isPresent()) {
+        if (tables.servers()
+                .get(holder)
+                .filter(row -> row.draining() || row.inMaintenance())
+                .isPresent()) {
             leaving(tables, observed, holder).forEach(handovers::add);
         }
         return handovers;
     }
 
-    /** Returns handovers for the volumes of a draining server that have no explicit request. */
+    /**
+     * Returns handovers for the volumes of a draining server that have no explicit request. It
+     * skips the leases of the server's earlier processes and the volumes without a target, which
+     * would otherwise use up the limit in every heartbeat.
+     */
     private Stream<Answer.Handover> leaving(TablesView tables, Observed observed, ServerId holder) {
-        return tables
-                .held()
-                .page(
-                        ServerVolume.first(holder),
-                        ServerVolume.last(holder),
-                        MAX_PER_HEARTBEAT + wanted.size())
-                .stream()
-                .map(row -> row.getKey().volume())
+        List<VolumeId> held = new ArrayList<>();
+        if (candidates(tables, observed, holder).findAny().isPresent()) {
+            tables.held()
+                    .scan(
+                            ServerVolume.first(holder),
+                            ServerVolume.last(holder),
+                            (key, _) -> held.add(key.volume()));
+        }
+        return held.stream()
                 .filter(id -> !wanted.containsKey(id))
                 .map(id -> tables.volumes().get(id).orElseThrow())
+                .filter(v -> LeaseRule.current(tables, v.lease().holder().orElseThrow()))
                 .flatMap(v ->
                         target(tables, observed, v, holder)
                                 .map(to ->

@@ -92,7 +92,7 @@ record IndexedTables(Tables rows, Indexes indexes) implements Tables {
 
     @Override
     public Table<String, VolumeId> names() {
-        return new Watched<>(rows.names(), indexes::name);
+        return rows.names();
     }
 
     @Override

@@ -3,12 +3,14 @@ package io.ashlar.metadata.catalog;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.catalog.rules.FlattenRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ServerVolume;
 import io.ashlar.metadata.model.SnapshotHeir;
+import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.Tally;
 import io.ashlar.metadata.model.VolumeExtent;
@@ -18,6 +20,8 @@ import io.ashlar.metadata.table.Tables;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Maintains four indexes, which let the leader of an idle cluster find that there is no work
@@ -50,7 +54,7 @@ public final class Indexes {
         List<Table<?, ?>> all =
                 List.of(tables.placed(), tables.held(), tables.unsettled(), tables.heirs());
         all.forEach(Indexes::clear);
-        tables.putTally(tables.tally().withVolumes(tables.names().rows().size()));
+        tables.putTally(tables.tally().withVolumes(0));
         Indexes indexes = new Indexes(tables);
         tables.volumes().scan((_, row) -> indexes.volume(Optional.empty(), Optional.of(row)));
         tables.extents().scan((_, row) -> indexes.extent(Optional.empty(), Optional.of(row)));
@@ -69,6 +73,7 @@ public final class Indexes {
      */
     void volume(Optional<VolumeRow> before, Optional<VolumeRow> after) {
         cachedVolume = after;
+        count(before, after);
         replace(
                 tables.held(),
                 before.flatMap(Indexes::holderKey),
@@ -83,6 +88,31 @@ public final class Indexes {
         after.filter(_ -> before.isPresent())
                 .filter(row -> row.policy().mirrors() != wanted)
                 .ifPresentOrElse(this::settleAll, () -> after.ifPresent(this::settleFirst));
+        if (before.isPresent() && after.isPresent() && affectsClones(before.get(), after.get())) {
+            VolumeId id = after.get().id();
+            settleClones(SnapshotKey.first(id), SnapshotKey.last(id));
+            if (after.get().policy().mirrors() != wanted) {
+                settleDescendants(id);
+            }
+        }
+    }
+
+    /**
+     * Re-indexes the clones that may read a volume's snapshots through other snapshots. No index
+     * leads to them, so this visits the clones of all snapshots that have an origin.
+     */
+    private void settleDescendants(VolumeId volume) {
+        if (Views.snapshots(tables, volume).stream().anyMatch(row -> row.heirs() > 0)) {
+            tables.snapshots().rows().stream()
+                    .filter(row -> row.deleted() && row.origin().isPresent())
+                    .forEach(row -> settleClones(row.key(), row.key()));
+        }
+    }
+
+    /** Whether a change of a volume can change what {@link FlattenRule} decides for its clones. */
+    private static boolean affectsClones(VolumeRow before, VolumeRow after) {
+        return before.deleted() != after.deleted()
+                || before.policy().mirrors() != after.policy().mirrors();
     }
 
     /** Re-indexes all extents after the required number of mirrors changed. */
@@ -105,11 +135,17 @@ public final class Indexes {
         return row.origin().map(origin -> new SnapshotHeir(origin.key(), row.id()));
     }
 
-    /** Updates the volume count after a name was added or removed. */
-    void name(Optional<VolumeId> before, Optional<VolumeId> after) {
-        int more = (after.isPresent() ? 1 : 0) - (before.isPresent() ? 1 : 0);
-        Tally tally = tables.tally();
-        tables.putTally(tally.withVolumes(tally.volumes() + more));
+    /** Updates the count of the volumes that are not deleted. */
+    private void count(Optional<VolumeRow> before, Optional<VolumeRow> after) {
+        int more = counted(after) - counted(before);
+        if (more != 0) {
+            Tally tally = tables.tally();
+            tables.putTally(tally.withVolumes(tally.volumes() + more));
+        }
+    }
+
+    private static int counted(Optional<VolumeRow> volume) {
+        return volume.filter(row -> !row.deleted()).isPresent() ? 1 : 0;
     }
 
     /** Updates the indexes after an extent's row changed. */
@@ -149,22 +185,48 @@ public final class Indexes {
         return new DeviceMirror(row.device(), row.mirror());
     }
 
-    /**
-     * Marks the clones of a newly deleted snapshot as unsettled, because they must copy its data.
-     */
+    /** Re-indexes the clones whose need to copy their parent's data this change may affect. */
     void snapshot(Optional<SnapshotRow> before, Optional<SnapshotRow> after) {
+        Optional<SnapshotKey> changed = after.or(() -> before).map(SnapshotRow::key);
+        if (changed.isEmpty() || !hasClones(changed.get().volume())) {
+            return;
+        }
+        SnapshotKey key = changed.get();
+        VolumeRow volume = volume(key.volume());
+        List<SnapshotRow> rows = new ArrayList<>(Views.snapshots(tables, key.volume()));
+        Set<SnapshotKey> releasedNow = FlattenRule.toRelease(volume, rows);
+        rows.removeIf(row -> row.key().equals(key));
+        before.ifPresent(rows::add);
+        Set<SnapshotKey> releasedBefore = FlattenRule.toRelease(volume, rows);
+
+        Set<SnapshotKey> affected = new TreeSet<>(releasedNow);
+        affected.addAll(releasedBefore);
+        affected.removeIf(each -> releasedNow.contains(each) && releasedBefore.contains(each));
         if (after.filter(SnapshotRow::deleted).isPresent()
                 && before.filter(SnapshotRow::deleted).isEmpty()) {
-            List<VolumeId> clones = new ArrayList<>();
-            after.map(SnapshotRow::key)
-                    .ifPresent(key ->
-                            tables.heirs()
-                                    .scan(
-                                            SnapshotHeir.first(key),
-                                            SnapshotHeir.last(key),
-                                            (_, clone) -> clones.add(clone)));
-            clones.forEach(clone -> settleFirst(tables.volumes().get(clone).orElseThrow()));
+            affected.add(key);
         }
+        affected.forEach(each -> settleClones(each, each));
+    }
+
+    private boolean hasClones(VolumeId volume) {
+        return !tables.heirs()
+                .page(
+                        SnapshotHeir.first(SnapshotKey.first(volume)),
+                        SnapshotHeir.last(SnapshotKey.last(volume)),
+                        1)
+                .isEmpty();
+    }
+
+    /** Re-indexes the clones of a range of snapshots. */
+    private void settleClones(SnapshotKey first, SnapshotKey last) {
+        List<VolumeId> clones = new ArrayList<>();
+        tables.heirs()
+                .scan(
+                        SnapshotHeir.first(first),
+                        SnapshotHeir.last(last),
+                        (_, clone) -> clones.add(clone));
+        clones.forEach(clone -> settleFirst(tables.volumes().get(clone).orElseThrow()));
     }
 
     private static <K, V> void replace(
@@ -195,7 +257,10 @@ public final class Indexes {
     }
 
     private boolean concernsCoordinator(VolumeRow volume) {
-        return volume.deleted() || volume.outgrown() || Views.mustCopyFromParent(tables, volume);
+        return volume.needsTrim()
+                || (volume.deleted() && volume.lease().holder().isPresent())
+                || volume.outgrown()
+                || FlattenRule.mustCopy(tables, volume);
     }
 
     /** Removes only keys that exist, because a tombstone slows later scans as much as a row. */

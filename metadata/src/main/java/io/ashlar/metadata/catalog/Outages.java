@@ -2,6 +2,7 @@ package io.ashlar.metadata.catalog;
 
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.catalog.rules.MaintenanceRule;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ServerRow;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * them or comparing clocks. A peer that restarted or lagged underestimates an outage. A peer that
  * was paused may miss a recovery and overestimate one, which at worst causes a mirror to be rebuilt
  * unnecessarily.
+ *
+ * <p>A server in maintenance mode and its devices have no outage. Theirs begins when the
+ * maintenance window ends.
  */
 final class Outages {
 
@@ -32,12 +36,14 @@ final class Outages {
      * @param cutOff live servers that count as down because they are partitioned from the others
      */
     void watch(TablesView tables, Set<ServerId> cutOff, long now) {
+        Set<ServerId> inMaintenance = Set.copyOf(MaintenanceRule.inMaintenance(tables));
         for (ServerRow server : tables.servers().rows()) {
             boolean absent = server.state() == ServerState.EXPIRED || cutOff.contains(server.id());
-            track(servers, server.id(), absent, now);
+            track(servers, server.id(), absent && !server.inMaintenance(), now);
         }
         for (DeviceRow device : tables.devices().rows()) {
-            track(devices, device.id(), device.state() == DeviceState.FAILED, now);
+            boolean failed = device.state() == DeviceState.FAILED;
+            track(devices, device.id(), failed && !inMaintenance.contains(device.server()), now);
         }
     }
 

@@ -77,7 +77,8 @@ public final class Reachability {
                 report.reconnected(),
                 report.volumes(),
                 report.abilities(),
-                report.masterKeys());
+                report.masterKeys(),
+                report.load());
     }
 
     /** Returns the live servers that are partitioned from most of the others. */

@@ -5,15 +5,18 @@ import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.balance.BalanceStatus;
 import io.ashlar.metadata.catalog.query.CoordinatorWork;
 import io.ashlar.metadata.catalog.query.JobLists;
+import io.ashlar.metadata.catalog.query.MaintenanceProgress;
 import io.ashlar.metadata.catalog.query.MirrorLists;
 import io.ashlar.metadata.catalog.query.Problems;
 import io.ashlar.metadata.catalog.query.SnapshotLists;
 import io.ashlar.metadata.catalog.query.VolumeLists;
+import io.ashlar.metadata.catalog.rules.CopyBudgetRule;
+import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.SnapshotGroups;
 import io.ashlar.metadata.catalog.rules.Views;
-import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.NewsRange;
 import io.ashlar.metadata.model.NewsRow;
@@ -22,6 +25,7 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.Usage;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,12 +48,7 @@ public final class Reader {
     public static Answer answer(TablesView tables, GroupState group, Query query) {
         return switch (query) {
             case Query.ListVolumes q -> VolumeLists.answer(tables, group.view(), q);
-            case Query.ShowVolume(String name) ->
-                    tables.names()
-                            .get(name)
-                            .flatMap(id -> Views.volume(tables, id))
-                            .<Answer>map(Answer.Volume::new)
-                            .orElseGet(() -> notFound("no volume '" + name + "'"));
+            case Query.ShowVolume q -> volume(tables, q);
             case Query.ReadVolume q ->
                     Views.volume(tables, q.volume())
                             .<Answer>map(Answer.Volume::new)
@@ -57,9 +56,12 @@ public final class Reader {
             case Query.ListSnapshots q -> SnapshotLists.answer(tables, q);
             case Query.AwaitSnapshots q -> SnapshotGroups.answer(tables, q.group());
             case Query.ListSchedules() -> new Answer.Schedules(tables.schedules().rows());
+            case Query.ShowBalance q -> BalanceStatus.answer(tables, group.view(), q);
             case Query.ListJobs q -> JobLists.answer(tables, group.view(), q);
             case Query.RunnerHeartbeat q -> JobLists.answer(tables, group.view(), q);
             case Query.ListServers q -> servers(tables, group, q.details());
+            case Query.ShowMaintenance q ->
+                    MaintenanceProgress.answer(tables, group.view(), q.server());
             case Query.ListMirrors q -> MirrorLists.answer(tables, q);
             case Query.ListInSyncMirrors q -> MirrorLists.inSync(tables, q);
             case Query.ListNeglected(ServerId server) ->
@@ -89,7 +91,7 @@ public final class Reader {
                         registered,
                         group.sessionTerm(),
                         List.of(),
-                        copyShare(tables),
+                        CopyBudgetRule.share(tables, group.observed().reports(), h.server()),
                         warning,
                         CoordinatorWork.withPlannedSnapshots(tables, h.server()),
                         List.of());
@@ -97,17 +99,16 @@ public final class Reader {
         };
     }
 
-    /**
-     * Divides the cluster-wide limit on resync traffic evenly among all live servers, because any
-     * of them may become a coordinator at any time.
-     */
-    private static long copyShare(TablesView tables) {
-        long budget = tables.cluster().settings().copyBytesPerSecond();
-        if (budget == 0) {
-            return 0;
+    private static Answer volume(TablesView tables, Query.ShowVolume q) {
+        try {
+            VolumeRow row =
+                    q.retained()
+                            ? Views.namedOrRetained(tables, q.name())
+                            : Views.named(tables, q.name());
+            return new Answer.Volume(Views.volume(tables, row.id()).orElseThrow());
+        } catch (Refusal refusal) {
+            return refusal.answer();
         }
-        long alive = Math.max(1, alive(tables.servers().rows()));
-        return Math.max(ClusterSettings.LEAST_COPY_RATE / 16, budget / alive);
     }
 
     private static long alive(List<ServerRow> servers) {

@@ -2,8 +2,8 @@ package io.ashlar.metadata.catalog;
 
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
-import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.VolumeExtent;
@@ -20,7 +20,8 @@ import java.util.Set;
  *
  * @param extents the number of extents with fewer reachable in-sync mirrors than required
  * @param moving the number of extents with a mirror that is being replaced or moved
- * @param degraded the volumes that have an extent with too few mirrors, and are not deleted
+ * @param degraded the volumes that have an extent with too few mirrors, including deleted volumes
+ *     that are kept for clones
  * @param unavailable the volumes that have an extent without any reachable in-sync mirror
  */
 public record Shortage(int extents, int moving, Set<VolumeId> degraded, Set<VolumeId> unavailable) {
@@ -57,7 +58,6 @@ public record Shortage(int extents, int moving, Set<VolumeId> degraded, Set<Volu
                 count.add(at.volume(), at.wanted() - mirrors, at.wanted());
             }
         });
-        count.degraded.removeAll(count.deleted);
         return new Shortage(count.extents, count.moving, count.degraded, count.unavailable);
     }
 
@@ -66,20 +66,12 @@ public record Shortage(int extents, int moving, Set<VolumeId> degraded, Set<Volu
         int moving;
         final Set<VolumeId> degraded = new HashSet<>();
         final Set<VolumeId> unavailable = new HashSet<>();
-        final Set<VolumeId> deleted = new HashSet<>();
 
         void check(TablesView tables, VolumeRow volume, ExtentRow row, Set<DeviceId> missing) {
-            int available = 0;
-            for (MirrorId mirror : row.current()) {
-                DeviceId device = tables.locations().get(mirror).orElseThrow().device();
-                available += missing.contains(device) ? 0 : 1;
-            }
+            int available = Availability.copies(tables, row, missing);
             int wanted = volume.policy().mirrors();
             add(volume.id(), available, wanted);
             moving += row.retiring().isEmpty() && row.mirrors().size() == wanted ? 0 : 1;
-            if (volume.deleted()) {
-                deleted.add(volume.id());
-            }
         }
 
         void add(VolumeId volume, int available, int wanted) {

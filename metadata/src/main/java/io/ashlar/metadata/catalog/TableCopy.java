@@ -6,6 +6,7 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.catalog.rules.JobRule;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
@@ -160,7 +161,7 @@ public final class TableCopy {
                                     + volume.id()
                                     + " is missing, or belongs to another volume");
         }
-        if (!volume.deleted()) {
+        if (Views.hasName(tables, volume)) {
             add("the name", tables.names(), volume.name(), volume.id());
         }
     }

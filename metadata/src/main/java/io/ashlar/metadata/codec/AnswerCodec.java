@@ -34,6 +34,8 @@ final class AnswerCodec {
             case Answer.Snapshots a ->
                     p.getSnapshotsBuilder()
                             .addAllSnapshots(a.snapshots().stream().map(RowCodec::encode).toList());
+            case Answer.MaintenanceStatus a -> p.setMaintenanceStatus(MaintenanceCodec.encode(a));
+            case Answer.Balance a -> p.setBalance(BalanceCodec.encode(a));
             case Answer.Jobs a -> p.setJobs(JobRequestCodec.encode(a));
             case Answer.Schedules a ->
                     p.getSchedulesBuilder()
@@ -99,6 +101,8 @@ final class AnswerCodec {
                             p.getSnapshots().getSnapshotsList().stream()
                                     .map(RowCodec::decode)
                                     .toList());
+            case MAINTENANCE_STATUS -> MaintenanceCodec.decode(p.getMaintenanceStatus());
+            case BALANCE -> BalanceCodec.decode(p.getBalance());
             case JOBS -> JobRequestCodec.decode(p.getJobs());
             case SCHEDULES ->
                     new Answer.Schedules(
@@ -169,6 +173,7 @@ final class AnswerCodec {
                 .forEach(s -> p.addServers(RowCodec.encode(s)));
         view.snapshots().forEach(s -> p.addSnapshots(RowCodec.encode(s)));
         p.addAllOriginCuts(RowCodec.cuts(view.originCuts()));
+        p.setCopiesOrigin(view.copiesOrigin());
         return p.build();
     }
 
@@ -183,7 +188,8 @@ final class AnswerCodec {
                         .map(RowCodec::decode)
                         .collect(toMap(ServerRow::id, identity())),
                 p.getSnapshotsList().stream().map(RowCodec::decode).toList(),
-                RowCodec.places(p.getOriginCutsList()));
+                RowCodec.places(p.getOriginCutsList()),
+                p.getCopiesOrigin());
     }
 
     private static Requests.MemberResults encode(Answer.MembersChanged answer) {

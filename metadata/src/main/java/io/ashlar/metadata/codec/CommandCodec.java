@@ -78,6 +78,8 @@ public final class CommandCodec {
                             .setSnapshot(c.snapshot().value())
                             .setDevice(c.device());
             case Command.CloneSnapshot c -> p.setCloneSnapshot(SnapshotCodec.encode(c));
+            case Command.FlattenVolume c -> p.setFlattenVolume(c.volume().value());
+            case Command.RecordTrimmed c -> p.setRecordTrimmed(c.volume().value());
             case Command.OriginCopied c ->
                     p.getOriginCopiedBuilder().setVolume(c.volume().value()).setEpoch(c.epoch());
             case Command.DeleteSnapshot c ->
@@ -97,8 +99,14 @@ public final class CommandCodec {
                     p.getDeleteVolumeBuilder()
                             .setName(c.name())
                             .setForce(c.force())
-                            .setSnapshots(c.snapshots());
+                            .setSnapshots(c.snapshots())
+                            .setKeepSnapshots(c.keepSnapshots());
             case Command.RegisterServer c -> p.setRegisterServer(register(c));
+            case Command.SetDeviceSlow c ->
+                    p.getSetDeviceSlowBuilder()
+                            .setDevice(IdCodec.device(c.device()))
+                            .setSlow(c.slow())
+                            .setEvidence(c.evidence());
             case Command.ReportDevice c ->
                     p.getReportDeviceBuilder()
                             .setServer(c.server().name())
@@ -130,16 +138,23 @@ public final class CommandCodec {
             case Command.OverrideInSync c -> p.setOverrideInSync(override(c));
             case Command.FormCluster c ->
                     p.getFormClusterBuilder().setCluster(IdCodec.uuid(c.cluster().value()));
+            case Command.EnterMaintenance c -> p.setEnterMaintenance(MaintenanceCodec.encode(c));
+            case Command.ExitMaintenance c -> p.setExitMaintenance(c.server().name());
+            case Command.ExpireMaintenance c -> p.setExpireMaintenance(MaintenanceCodec.encode(c));
             case Command.DrainServer c ->
                     p.getDrainServerBuilder()
                             .setServer(c.server().name())
                             .setDraining(c.draining());
             case Command.RemoveServer c -> p.getRemoveServerBuilder().setServer(c.server().name());
+            case Command.SetDeviceClass c -> p.setSetDeviceClass(DeviceClassCodec.encode(c));
             case Command.RemoveDevice c ->
                     p.getRemoveDeviceBuilder()
                             .setServer(c.server().name())
                             .setDevice(IdCodec.device(c.device()));
             case Command.PlanMirrors c -> p.setPlanMirrors(plan(c));
+            case Command.MoveMirrors c -> p.setMoveMirrors(BalanceCodec.encode(c));
+            case Command.DrainDevice c -> p.setDrainDevice(BalanceCodec.encode(c));
+            case Command.SwitchBalancer c -> p.setSwitchBalancer(c.enabled());
             case Command.Configure c -> p.setConfigure(RowCodec.encode(c.settings()));
         }
         return p.build();
@@ -172,7 +187,8 @@ public final class CommandCodec {
                     new Command.DeleteVolume(
                             p.getDeleteVolume().getName(),
                             p.getDeleteVolume().getForce(),
-                            p.getDeleteVolume().getSnapshots());
+                            p.getDeleteVolume().getSnapshots(),
+                            p.getDeleteVolume().getKeepSnapshots());
             case PLAN_SNAPSHOTS -> SnapshotCodec.decode(p.getPlanSnapshots());
             case SNAPSHOT_TAKEN -> SnapshotCodec.decode(p.getSnapshotTaken());
             case ADVANCE_SNAPSHOT -> SnapshotCodec.decode(p.getAdvanceSnapshot());
@@ -201,6 +217,8 @@ public final class CommandCodec {
                             new SnapshotId(p.getExpireSnapshot().getSnapshot()),
                             p.getExpireSnapshot().getDevice());
             case CLONE_SNAPSHOT -> SnapshotCodec.decode(p.getCloneSnapshot());
+            case FLATTEN_VOLUME -> new Command.FlattenVolume(new VolumeId(p.getFlattenVolume()));
+            case RECORD_TRIMMED -> new Command.RecordTrimmed(new VolumeId(p.getRecordTrimmed()));
             case ORIGIN_COPIED ->
                     new Command.OriginCopied(
                             new VolumeId(p.getOriginCopied().getVolume()),
@@ -209,6 +227,11 @@ public final class CommandCodec {
                     new Command.DeleteSnapshot(
                             p.getDeleteSnapshot().getVolume(), p.getDeleteSnapshot().getName());
             case REGISTER_SERVER -> register(p.getRegisterServer());
+            case SET_DEVICE_SLOW ->
+                    new Command.SetDeviceSlow(
+                            IdCodec.device(p.getSetDeviceSlow().getDevice()),
+                            p.getSetDeviceSlow().getSlow(),
+                            p.getSetDeviceSlow().getEvidence());
             case REPORT_DEVICE ->
                     new Command.ReportDevice(
                             new ServerId(p.getReportDevice().getServer()),
@@ -248,17 +271,25 @@ public final class CommandCodec {
             case OVERRIDE_IN_SYNC -> override(p.getOverrideInSync());
             case FORM_CLUSTER ->
                     new Command.FormCluster(IdCodec.cluster(p.getFormCluster().getCluster()));
+            case ENTER_MAINTENANCE -> MaintenanceCodec.decode(p.getEnterMaintenance());
+            case EXIT_MAINTENANCE ->
+                    new Command.ExitMaintenance(new ServerId(p.getExitMaintenance()));
+            case EXPIRE_MAINTENANCE -> MaintenanceCodec.decode(p.getExpireMaintenance());
             case DRAIN_SERVER ->
                     new Command.DrainServer(
                             new ServerId(p.getDrainServer().getServer()),
                             p.getDrainServer().getDraining());
             case REMOVE_SERVER ->
                     new Command.RemoveServer(new ServerId(p.getRemoveServer().getServer()));
+            case SET_DEVICE_CLASS -> DeviceClassCodec.command(p.getSetDeviceClass());
             case REMOVE_DEVICE ->
                     new Command.RemoveDevice(
                             new ServerId(p.getRemoveDevice().getServer()),
                             IdCodec.device(p.getRemoveDevice().getDevice()));
             case PLAN_MIRRORS -> plan(p.getPlanMirrors());
+            case MOVE_MIRRORS -> BalanceCodec.decode(p.getMoveMirrors());
+            case DRAIN_DEVICE -> BalanceCodec.decode(p.getDrainDevice());
+            case SWITCH_BALANCER -> new Command.SwitchBalancer(p.getSwitchBalancer());
             case CONFIGURE -> new Command.Configure(RowCodec.decode(p.getConfigure()));
             case KIND_NOT_SET -> throw Parsing.unknownKind("command");
         };

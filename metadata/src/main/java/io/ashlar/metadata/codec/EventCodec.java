@@ -58,6 +58,11 @@ public final class EventCodec {
             case Event.ClusterFormed e ->
                     p.getClusterFormedBuilder().setCluster(IdCodec.uuid(e.cluster().value()));
             case Event.ServerRegistered e -> p.setServerRegistered(registered(e));
+            case Event.DeviceSlowChanged e ->
+                    p.getDeviceSlowChangedBuilder()
+                            .setDevice(IdCodec.device(e.device()))
+                            .setSlow(e.slow())
+                            .setEvidence(e.evidence());
             case Event.DeviceReported e ->
                     p.getDeviceReportedBuilder()
                             .setServer(e.server().name())
@@ -82,7 +87,8 @@ public final class EventCodec {
                     p.getVolumeDeletedBuilder()
                             .setVolume(e.volume().value())
                             .setLease(IdCodec.lease(e.expected()))
-                            .setSnapshots(e.snapshots());
+                            .setSnapshots(e.snapshots())
+                            .setKeepSnapshots(e.keepSnapshots());
             case Event.SnapshotsPlanned e -> p.setSnapshotsPlanned(SnapshotCodec.encode(e));
             case Event.SnapshotTaken e -> p.setSnapshotTaken(SnapshotCodec.encode(e));
             case Event.SnapshotAdvanced e -> p.setSnapshotAdvanced(SnapshotCodec.encode(e));
@@ -112,6 +118,8 @@ public final class EventCodec {
                             .setVolume(e.volume().value())
                             .setSnapshot(e.snapshot().value())
                             .setDevice(e.device());
+            case Event.FlattenRequested e -> p.setFlattenRequested(e.volume().value());
+            case Event.VolumeTrimmed e -> p.setVolumeTrimmed(e.volume().value());
             case Event.OriginLeft e ->
                     p.getOriginLeftBuilder().setVolume(e.volume().value()).setEpoch(e.epoch());
             case Event.SnapshotDeleted e ->
@@ -140,18 +148,23 @@ public final class EventCodec {
                             .setDevice(IdCodec.device(e.device()))
                             .addAllMirrors(RollbackCodec.encodeMirrors(e.mirrors()));
             case Event.MirrorsPlanned e -> p.setMirrorsPlanned(planned(e));
+            case Event.MovesStarted e -> p.setMovesStarted(BalanceCodec.encode(e));
+            case Event.DeviceDraining e -> p.setDeviceDraining(BalanceCodec.encode(e));
+            case Event.BalancerSwitched e -> p.setBalancerSwitched(e.enabled());
             case Event.Overridden e ->
                     p.getOverriddenBuilder()
                             .setVolume(e.volume().value())
                             .setExtent(e.extent().value())
                             .setLease(IdCodec.lease(e.expected()))
                             .setMade(RowCodec.encode(e.made()));
+            case Event.MaintenanceChanged e -> p.setMaintenanceChanged(MaintenanceCodec.encode(e));
             case Event.ServerDraining e ->
                     p.getServerDrainingBuilder()
                             .setServer(e.server().name())
                             .setDraining(e.draining());
             case Event.ServerRemoved e ->
                     p.getServerRemovedBuilder().setServer(e.server().name()).setNonce(e.nonce());
+            case Event.DeviceClassSet e -> p.setDeviceClassSet(DeviceClassCodec.encode(e));
             case Event.DeviceRemoved e ->
                     p.getDeviceRemovedBuilder()
                             .setServer(e.server().name())
@@ -166,6 +179,11 @@ public final class EventCodec {
             case CLUSTER_FORMED ->
                     new Event.ClusterFormed(IdCodec.cluster(p.getClusterFormed().getCluster()));
             case SERVER_REGISTERED -> registered(p.getServerRegistered());
+            case DEVICE_SLOW_CHANGED ->
+                    new Event.DeviceSlowChanged(
+                            IdCodec.device(p.getDeviceSlowChanged().getDevice()),
+                            p.getDeviceSlowChanged().getSlow(),
+                            p.getDeviceSlowChanged().getEvidence());
             case DEVICE_REPORTED ->
                     new Event.DeviceReported(
                             new ServerId(p.getDeviceReported().getServer()),
@@ -194,7 +212,8 @@ public final class EventCodec {
                     new Event.VolumeDeleted(
                             new VolumeId(p.getVolumeDeleted().getVolume()),
                             IdCodec.lease(p.getVolumeDeleted().getLease()),
-                            p.getVolumeDeleted().getSnapshots());
+                            p.getVolumeDeleted().getSnapshots(),
+                            p.getVolumeDeleted().getKeepSnapshots());
             case SNAPSHOTS_PLANNED -> SnapshotCodec.decode(p.getSnapshotsPlanned());
             case SNAPSHOT_TAKEN -> SnapshotCodec.decode(p.getSnapshotTaken());
             case SNAPSHOT_ADVANCED -> SnapshotCodec.decode(p.getSnapshotAdvanced());
@@ -220,6 +239,9 @@ public final class EventCodec {
             case BACKUP_RECORDED -> JobEventCodec.decode(p.getBackupRecorded());
             case RUNNER_REGISTERED -> JobEventCodec.decode(p.getRunnerRegistered());
             case RUNNER_REMOVED -> JobEventCodec.decode(p.getRunnerRemoved());
+            case FLATTEN_REQUESTED ->
+                    new Event.FlattenRequested(new VolumeId(p.getFlattenRequested()));
+            case VOLUME_TRIMMED -> new Event.VolumeTrimmed(new VolumeId(p.getVolumeTrimmed()));
             case ORIGIN_LEFT ->
                     new Event.OriginLeft(
                             new VolumeId(p.getOriginLeft().getVolume()),
@@ -245,12 +267,16 @@ public final class EventCodec {
                             IdCodec.device(p.getMirrorsRolledBack().getDevice()),
                             RollbackCodec.decodeMirrors(p.getMirrorsRolledBack().getMirrorsList()));
             case MIRRORS_PLANNED -> planned(p.getMirrorsPlanned());
+            case MOVES_STARTED -> BalanceCodec.decode(p.getMovesStarted());
+            case DEVICE_DRAINING -> BalanceCodec.decode(p.getDeviceDraining());
+            case BALANCER_SWITCHED -> new Event.BalancerSwitched(p.getBalancerSwitched());
             case OVERRIDDEN ->
                     new Event.Overridden(
                             new VolumeId(p.getOverridden().getVolume()),
                             new ExtentId(p.getOverridden().getExtent()),
                             IdCodec.lease(p.getOverridden().getLease()),
                             RowCodec.decode(p.getOverridden().getMade()));
+            case MAINTENANCE_CHANGED -> MaintenanceCodec.decode(p.getMaintenanceChanged());
             case SERVER_DRAINING ->
                     new Event.ServerDraining(
                             new ServerId(p.getServerDraining().getServer()),
@@ -259,6 +285,7 @@ public final class EventCodec {
                     new Event.ServerRemoved(
                             new ServerId(p.getServerRemoved().getServer()),
                             p.getServerRemoved().getNonce());
+            case DEVICE_CLASS_SET -> DeviceClassCodec.event(p.getDeviceClassSet());
             case DEVICE_REMOVED ->
                     new Event.DeviceRemoved(
                             new ServerId(p.getDeviceRemoved().getServer()),

@@ -7,6 +7,7 @@ import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.VolumeLimits;
@@ -91,7 +92,10 @@ final class IdCodec {
                         .setMinInSync(value.minInSync())
                         .setIops(value.limits().iops())
                         .setBytesPerSecond(value.limits().bytesPerSecond())
-                        .setBurstMillis(value.limits().burst().toMillis());
+                        .setBurstMillis(value.limits().burst().toMillis())
+                        .setDeviceClass(deviceClass(value.deviceClass()))
+                        .setStrictZones(value.strictZones())
+                        .setMinCopies(value.minCopies() == 1 ? 0 : value.minCopies());
         value.key()
                 .ifPresent(key ->
                         p.setKey(
@@ -108,7 +112,18 @@ final class IdCodec {
                 p.getMinInSync(),
                 new VolumeLimits(
                         p.getIops(), p.getBytesPerSecond(), Duration.ofMillis(p.getBurstMillis())),
-                p.hasKey() ? Optional.of(key(p.getKey())) : Optional.empty());
+                p.hasKey() ? Optional.of(key(p.getKey())) : Optional.empty(),
+                deviceClass(p.getDeviceClass()),
+                p.getStrictZones(),
+                p.getMinCopies() == 0 ? 1 : p.getMinCopies());
+    }
+
+    static String deviceClass(Optional<DeviceClass> value) {
+        return value.map(DeviceClass::name).orElse("");
+    }
+
+    static Optional<DeviceClass> deviceClass(String name) {
+        return name.isEmpty() ? Optional.empty() : Optional.of(new DeviceClass(name));
     }
 
     private static WrappedKey key(Rows.WrappedKey p) {

@@ -56,4 +56,18 @@ public final class MarkCodec {
         return new LogMark(
                 IdCodec.cluster(p.getCluster()), p.getTerm(), p.getIndex(), p.getChecksum());
     }
+
+    /** Returns the bytes to append to a request that only the peer with this Raft id may answer. */
+    public static byte[] addressedTo(String peer) {
+        return Requests.Trailer.newBuilder().setAddressee(peer).build().toByteArray();
+    }
+
+    /** Returns the peer that a request is meant for; empty if any peer may answer. */
+    public static Optional<String> addressee(ByteBuffer request) {
+        return Parsing.parse(
+                "trailer",
+                Requests.Trailer.parser(),
+                request,
+                p -> Optional.of(p.getAddressee()).filter(id -> !id.isEmpty()));
+    }
 }

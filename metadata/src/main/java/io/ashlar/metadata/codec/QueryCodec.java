@@ -46,7 +46,7 @@ public final class QueryCodec {
     private static void encode(Query query, Requests.Query.Builder p) {
         switch (query) {
             case Query.ListVolumes q -> p.setListVolumes(encode(q));
-            case Query.ShowVolume q -> p.setShowVolume(q.name());
+            case Query.ShowVolume q -> p.setShowVolume(q.name()).setRetained(q.retained());
             case Query.ReadVolume q -> p.setReadVolume(q.volume().value());
             case Query.ListSnapshots q -> p.setListSnapshots(SnapshotCodec.encode(q));
             case Query.AwaitSnapshots q ->
@@ -54,6 +54,7 @@ public final class QueryCodec {
                             .setGroup(q.group().value())
                             .setStage(RowCodec.encode(q.stage()));
             case Query.ListSchedules() -> p.getListSchedulesBuilder();
+            case Query.ShowBalance q -> p.setShowBalance(q.plan());
             case Query.ListJobs q -> p.setListJobs(JobRequestCodec.encode(q));
             case Query.RunnerHeartbeat q -> p.setRunnerHeartbeat(JobRequestCodec.encode(q));
             case Query.ListServers q -> p.getListServersBuilder().setDetails(q.details());
@@ -73,6 +74,7 @@ public final class QueryCodec {
             }
             case Query.WantReconnect q ->
                     p.getWantReconnectBuilder().setVolume(q.volume()).setNumber(q.number());
+            case Query.ShowMaintenance q -> p.setShowMaintenance(q.server().name());
             case Query.ListReplanned q -> p.setListReplanned(q.server().name());
             case Query.ListInSyncMirrors q ->
                     p.getListInSyncMirrorsBuilder()
@@ -94,7 +96,8 @@ public final class QueryCodec {
     static Ask decode(Requests.Query p) {
         return switch (p.getKindCase()) {
             case LIST_VOLUMES -> new Ask.Of(decode(p.getListVolumes()));
-            case SHOW_VOLUME -> new Ask.Of(new Query.ShowVolume(p.getShowVolume()));
+            case SHOW_VOLUME ->
+                    new Ask.Of(new Query.ShowVolume(p.getShowVolume(), p.getRetained()));
             case READ_VOLUME -> new Ask.Of(new Query.ReadVolume(new VolumeId(p.getReadVolume())));
             case LIST_SNAPSHOTS -> new Ask.Of(SnapshotCodec.decode(p.getListSnapshots()));
             case AWAIT_SNAPSHOTS ->
@@ -103,6 +106,7 @@ public final class QueryCodec {
                                     new SnapshotId(p.getAwaitSnapshots().getGroup()),
                                     RowCodec.decode(p.getAwaitSnapshots().getStage())));
             case LIST_SCHEDULES -> new Ask.Of(new Query.ListSchedules());
+            case SHOW_BALANCE -> new Ask.Of(new Query.ShowBalance(p.getShowBalance()));
             case LIST_JOBS -> new Ask.Of(JobRequestCodec.decode(p.getListJobs()));
             case RUNNER_HEARTBEAT -> new Ask.Of(JobRequestCodec.decode(p.getRunnerHeartbeat()));
             case LIST_SERVERS -> new Ask.Of(new Query.ListServers(p.getListServers().getDetails()));
@@ -115,6 +119,8 @@ public final class QueryCodec {
                                     p.getIncremental()));
             case LIST_NEGLECTED ->
                     new Ask.Of(new Query.ListNeglected(new ServerId(p.getListNeglected())));
+            case SHOW_MAINTENANCE ->
+                    new Ask.Of(new Query.ShowMaintenance(new ServerId(p.getShowMaintenance())));
             case LIST_REPLANNED ->
                     new Ask.Of(new Query.ListReplanned(new ServerId(p.getListReplanned())));
             case LIST_IN_SYNC_MIRRORS ->
@@ -161,6 +167,7 @@ public final class QueryCodec {
         VolumeSelection wanted = q.selection();
         return Requests.ListVolumes.newBuilder()
                 .setHealth(q.health())
+                .setRetained(q.retained())
                 .setPrefix(wanted.prefix())
                 .setAfter(wanted.after())
                 .setMost(wanted.most())
@@ -173,7 +180,8 @@ public final class QueryCodec {
                 p.getState() == 0 ? Optional.empty() : Optional.of(state(p.getState()));
         return new Query.ListVolumes(
                 p.getHealth(),
-                new VolumeSelection(p.getPrefix(), state, p.getAfter(), p.getMost()));
+                new VolumeSelection(p.getPrefix(), state, p.getAfter(), p.getMost()),
+                p.getRetained());
     }
 
     private static VolumeState state(int number) {

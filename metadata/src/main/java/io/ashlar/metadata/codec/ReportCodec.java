@@ -3,9 +3,13 @@ package io.ashlar.metadata.codec;
 import static java.util.stream.Collectors.toSet;
 
 import io.ashlar.common.crypt.MasterId;
+import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.UnreadableRange;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.proto.Requests;
 import java.time.Duration;
@@ -45,6 +49,9 @@ final class ReportCodec {
                     .setLeftBytes(use.leftBytes());
         }
         report.masterKeys().forEach(key -> p.addMasterKeys(key.toString()));
+        if (!report.load().equals(ServerLoad.NONE)) {
+            p.setLoad(encode(report.load()));
+        }
         return p.addAllReconnected(report.reconnected()).build();
     }
 
@@ -69,7 +76,60 @@ final class ReportCodec {
                 p.getReconnectedList(),
                 p.getVolumesList().stream().map(ReportCodec::decode).toList(),
                 p.getAbilities(),
-                p.getMasterKeysList().stream().map(MasterId::parse).collect(toSet()));
+                p.getMasterKeysList().stream().map(MasterId::parse).collect(toSet()),
+                decode(p.getLoad()));
+    }
+
+    private static Requests.ServerLoad encode(ServerLoad load) {
+        Requests.ServerLoad.Builder p = Requests.ServerLoad.newBuilder().setCopying(load.copying());
+        for (ServerLoad.DeviceLatency d : load.devices()) {
+            p.addDevicesBuilder()
+                    .setDevice(IdCodec.device(d.device()))
+                    .setReads(d.reads())
+                    .setReadMicros(d.readMicros())
+                    .setWrites(d.writes())
+                    .setWriteMicros(d.writeMicros());
+        }
+        for (ServerLoad.MirrorSize m : load.mirrors()) {
+            p.addMirrorsBuilder()
+                    .setMirror(m.mirror().value())
+                    .setAllocatedBytes(m.allocatedBytes());
+        }
+        for (UnreadableRange r : load.unreadable()) {
+            p.addUnreadableBuilder()
+                    .setVolume(r.volume().value())
+                    .setOffset(r.offset())
+                    .setLength(r.length())
+                    .setInherited(r.inherited());
+        }
+        return p.build();
+    }
+
+    private static ServerLoad decode(Requests.ServerLoad p) {
+        return new ServerLoad(
+                p.getDevicesList().stream()
+                        .map(d ->
+                                new ServerLoad.DeviceLatency(
+                                        IdCodec.device(d.getDevice()),
+                                        d.getReads(),
+                                        d.getReadMicros(),
+                                        d.getWrites(),
+                                        d.getWriteMicros()))
+                        .toList(),
+                p.getMirrorsList().stream()
+                        .map(m ->
+                                new ServerLoad.MirrorSize(
+                                        new MirrorId(m.getMirror()), m.getAllocatedBytes()))
+                        .toList(),
+                p.getCopying(),
+                p.getUnreadableList().stream()
+                        .map(r ->
+                                new UnreadableRange(
+                                        new VolumeId(r.getVolume()),
+                                        r.getOffset(),
+                                        r.getLength(),
+                                        r.getInherited()))
+                        .toList());
     }
 
     private static ServerReport.VolumeUse decode(Requests.VolumeUse p) {

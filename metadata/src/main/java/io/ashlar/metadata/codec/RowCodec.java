@@ -51,6 +51,8 @@ public final class RowCodec {
                         .setPolicy(IdCodec.policy(row.policy()))
                         .setLease(IdCodec.lease(row.lease()))
                         .setGrownIn(row.grownIn())
+                        .setFlattening(row.flattening())
+                        .setTrimmed(row.trimmed())
                         .setDeleted(row.deleted());
         row.origin().ifPresent(origin -> p.setOrigin(encode(origin)));
         if (!row.publications().equals(Publications.NONE)) {
@@ -73,7 +75,9 @@ public final class RowCodec {
                 p.getGrownIn(),
                 p.hasOrigin() ? Optional.of(decode(p.getOrigin())) : Optional.empty(),
                 p.getDeleted(),
-                decode(p.getPublications()));
+                decode(p.getPublications()),
+                p.getFlattening(),
+                p.getTrimmed());
     }
 
     static Rows.Publications encode(Publications all) {
@@ -136,6 +140,7 @@ public final class RowCodec {
         p.setLossesRecorded(row.losses().count());
         row.losses().starts().forEach(start -> p.addLossStarts(encode(start)));
         row.overrides().forEach(made -> p.addOverrides(encode(made)));
+        row.move().ifPresent(move -> p.setMove(BalanceCodec.encode(move)));
         return p.build();
     }
 
@@ -167,7 +172,8 @@ public final class RowCodec {
                 p.getOverridesList().stream().map(RowCodec::decode).toList(),
                 RollbackCodec.decode(p.getFlushed()),
                 IdCodec.mirrorIds(p.getRolledBackList()),
-                new LossHistory(p.getLossesRecorded(), epochStarts(p.getLossStartsList())));
+                new LossHistory(p.getLossesRecorded(), epochStarts(p.getLossStartsList())),
+                p.hasMove() ? Optional.of(BalanceCodec.decode(p.getMove())) : Optional.empty());
     }
 
     static Rows.OverrideRecord encode(OverrideRecord made) {
@@ -325,8 +331,9 @@ public final class RowCodec {
 
     /** Converts to protobuf. */
     public static Rows.ServerRow encode(ServerRow row) {
-        return Rows.ServerRow.newBuilder()
-                .setId(row.id().name())
+        Rows.ServerRow.Builder p = Rows.ServerRow.newBuilder();
+        row.maintenance().map(MaintenanceCodec::encode).ifPresent(p::setMaintenance);
+        return p.setId(row.id().name())
                 .setIdentity(IdCodec.uuid(row.identity()))
                 .setZone(row.zone())
                 .setPeerAddress(IdCodec.address(row.peerAddress()))
@@ -356,7 +363,8 @@ public final class RowCodec {
                             throw Parsing.unknownKind("server state");
                 },
                 p.getNonce(),
-                p.getDraining());
+                p.getDraining(),
+                MaintenanceCodec.decode(p.hasMaintenance(), p.getMaintenance()));
     }
 
     /** Converts to protobuf. */
@@ -367,7 +375,11 @@ public final class RowCodec {
                         .setServer(row.server().name())
                         .setPath(row.path())
                         .setCapacityBytes(row.capacityBytes())
-                        .setState(encode(row.state()));
+                        .setState(encode(row.state()))
+                        .setDeviceClass(IdCodec.deviceClass(row.deviceClass()))
+                        .setConfiguredClass(IdCodec.deviceClass(row.configuredClass()))
+                        .setDraining(row.draining())
+                        .setSlow(row.slow());
         if (!row.generation().equals(DeviceGeneration.NONE)) {
             p.setGeneration(RollbackCodec.encode(row.generation()));
         }
@@ -382,7 +394,11 @@ public final class RowCodec {
                 p.getPath(),
                 p.getCapacityBytes(),
                 decode(p.getState()),
-                RollbackCodec.decode(p.getGeneration()));
+                RollbackCodec.decode(p.getGeneration()),
+                IdCodec.deviceClass(p.getDeviceClass()),
+                p.getDraining(),
+                IdCodec.deviceClass(p.getConfiguredClass()),
+                p.getSlow());
     }
 
     static Rows.DeviceState encode(DeviceState state) {
@@ -418,7 +434,8 @@ public final class RowCodec {
                         .setNextVolume(row.next().nextVolume())
                         .setNextExtent(row.next().nextExtent())
                         .setNextMirror(row.next().nextMirror())
-                        .setSnapshotsEnded(row.snapshotsEnded());
+                        .setSnapshotsEnded(row.snapshotsEnded())
+                        .setBalancerDisabled(!row.balancerEnabled());
         row.id().ifPresent(id -> p.setId(IdCodec.uuid(id.value())));
         if (!row.settings().equals(ClusterSettings.DEFAULT)) {
             p.setSettings(encode(row.settings()));
@@ -438,7 +455,8 @@ public final class RowCodec {
                 p.getSnapshotsEnded(),
                 new SparedIds(
                         ranges(p.getSpared().getVolumesList()),
-                        ranges(p.getSpared().getMirrorsList())));
+                        ranges(p.getSpared().getMirrorsList())),
+                !p.getBalancerDisabled());
     }
 
     private static Rows.SparedIds encode(SparedIds spared) {

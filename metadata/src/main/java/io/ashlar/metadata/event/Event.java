@@ -10,6 +10,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.Counters;
+import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentCut;
@@ -20,6 +21,8 @@ import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.MaintenanceWindow;
+import io.ashlar.metadata.model.MirrorMove;
 import io.ashlar.metadata.model.OverrideRecord;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.ScheduleRow;
@@ -131,6 +134,9 @@ public sealed interface Event {
 
         @Override
         public int level() {
+            if (volume.policy().hasMirrorRules()) {
+                return 7;
+            }
             boolean plain =
                     volume.policy().key().isEmpty()
                             && volume.policy().limits().equals(VolumeLimits.NONE);
@@ -191,7 +197,7 @@ public sealed interface Event {
 
         @Override
         public int level() {
-            return 4;
+            return next.hasMirrorRules() ? 7 : 4;
         }
     }
 
@@ -200,9 +206,22 @@ public sealed interface Event {
      *
      * @param expected the lease that the volume must have, so that a concurrent grant is detected
      * @param snapshots whether the volume's snapshots are deleted with it; if false, it must have
-     *     none
+     *     none, unless they are kept
+     * @param keepSnapshots whether the snapshots that are taken outlive the volume
      */
-    record VolumeDeleted(VolumeId volume, Lease expected, boolean snapshots) implements Event {}
+    record VolumeDeleted(VolumeId volume, Lease expected, boolean snapshots, boolean keepSnapshots)
+            implements Event {
+
+        /** Creates an event that keeps no snapshots. */
+        public VolumeDeleted(VolumeId volume, Lease expected, boolean snapshots) {
+            this(volume, expected, snapshots, false);
+        }
+
+        @Override
+        public int level() {
+            return keepSnapshots ? 7 : Event.super.level();
+        }
+    }
 
     /**
      * Snapshots of one or more volumes were planned.
@@ -437,6 +456,29 @@ public sealed interface Event {
      */
     record OriginLeft(VolumeId volume, long epoch) implements Event {}
 
+    /** A user asked a clone to copy its parent's data. Precondition: it has a parent. */
+    record FlattenRequested(VolumeId volume) implements Event {
+
+        @Override
+        public int level() {
+            return 7;
+        }
+    }
+
+    /**
+     * A deleted volume has freed the blocks that no snapshot needs. Precondition: it is deleted.
+     */
+    record VolumeTrimmed(VolumeId volume) implements Event {
+
+        /** The feature level of this event. */
+        public static final int LEVEL = 7;
+
+        @Override
+        public int level() {
+            return LEVEL;
+        }
+    }
+
     /**
      * A volume's lease was granted in the epoch after {@code previousEpoch}.
      *
@@ -537,8 +579,90 @@ public sealed interface Event {
     record Overridden(VolumeId volume, ExtentId extent, Lease expected, OverrideRecord made)
             implements Event {}
 
+    /**
+     * Moves of mirrors started. For each, a new mirror was placed and the old one marked as
+     * retiring. A move ends with a {@link MirrorsPlanned} that removes one of the two.
+     *
+     * @param expected the required value of the id counters, from which the new ids were allocated
+     */
+    record MovesStarted(Counters expected, MirrorMove.Reason reason, List<Start> starts)
+            implements Event {
+
+        /**
+         * The start of one move.
+         *
+         * @param planVersion the version that the extent's list of mirrors must currently have
+         * @param added the location of the new mirror
+         * @param bytes the estimated space of the mirror
+         */
+        public record Start(long planVersion, MirrorId from, LocationRow added, long bytes) {}
+
+        /** Copies the list. */
+        public MovesStarted {
+            starts = List.copyOf(starts);
+        }
+
+        @Override
+        public Optional<Counters> numberedFrom() {
+            return Optional.of(expected);
+        }
+
+        @Override
+        public int level() {
+            return 7;
+        }
+    }
+
+    /** A device started or stopped draining. Precondition: it exists. */
+    record DeviceDraining(DeviceId device, boolean draining) implements Event {
+        @Override
+        public int level() {
+            return 7;
+        }
+    }
+
+    /** An operator enabled or disabled the balancer. */
+    record BalancerSwitched(boolean enabled) implements Event {
+        @Override
+        public int level() {
+            return 7;
+        }
+    }
+
+    /** A device became slow or recovered. Precondition: it exists, and its flag differs. */
+    record DeviceSlowChanged(DeviceId device, boolean slow, String evidence) implements Event {
+        @Override
+        public int level() {
+            return 7;
+        }
+    }
+
     /** A server started or stopped draining. Precondition: it is registered. */
     record ServerDraining(ServerId server, boolean draining) implements Event {}
+
+    /**
+     * A server's maintenance window began, was renewed, expired or ended.
+     *
+     * @param expected the window that the server must currently have
+     * @param others the servers that were in maintenance mode when the event was planned. The
+     *     server enters maintenance mode only if no further server has done so since
+     */
+    record MaintenanceChanged(
+            ServerId server,
+            Optional<MaintenanceWindow> expected,
+            Optional<MaintenanceWindow> next,
+            List<ServerId> others)
+            implements Event {
+        /** Copies the list. */
+        public MaintenanceChanged {
+            others = List.copyOf(others);
+        }
+
+        @Override
+        public int level() {
+            return 7;
+        }
+    }
 
     /**
      * A server was removed, which frees its leases and its name. Precondition: the server's row has
@@ -561,6 +685,16 @@ public sealed interface Event {
         @Override
         public int level() {
             return 2;
+        }
+    }
+
+    /** A class was assigned to a device. Precondition: the device belongs to that server. */
+    record DeviceClassSet(
+            ServerId server, DeviceId device, DeviceClass deviceClass, DeviceClass.Source source)
+            implements Event {
+        @Override
+        public int level() {
+            return 7;
         }
     }
 

@@ -14,42 +14,61 @@ import java.util.Optional;
  *     which snapshots to delete
  * @param spared the id ranges that this metadata group never allocates, because it was started from
  *     an export of an earlier group that may have used them
+ * @param balancerEnabled whether the leader moves mirrors to correct classes, zones and fill
  */
 public record ClusterRow(
         Optional<ClusterId> id,
         Counters next,
         ClusterSettings settings,
         long snapshotsEnded,
-        SparedIds spared) {
+        SparedIds spared,
+        boolean balancerEnabled) {
 
     /** The row before the cluster is formed. */
     public static final ClusterRow UNFORMED =
             new ClusterRow(
                     Optional.empty(), Counters.FIRST, ClusterSettings.DEFAULT, 0, SparedIds.NONE);
 
+    /** Creates a row with the balancer enabled. */
+    public ClusterRow(
+            Optional<ClusterId> id,
+            Counters next,
+            ClusterSettings settings,
+            long snapshotsEnded,
+            SparedIds spared) {
+        this(id, next, settings, snapshotsEnded, spared, true);
+    }
+
+    /** Returns a copy with the balancer enabled or disabled. */
+    public ClusterRow withBalancerEnabled(boolean enabled) {
+        return new ClusterRow(id, next, settings, snapshotsEnded, spared, enabled);
+    }
+
     /** Returns a copy with this cluster id. */
     public ClusterRow withId(ClusterId cluster) {
-        return new ClusterRow(Optional.of(cluster), next, settings, snapshotsEnded, spared);
+        return new ClusterRow(
+                Optional.of(cluster), next, settings, snapshotsEnded, spared, balancerEnabled);
     }
 
     /** Returns a copy with these id counters. */
     public ClusterRow withNext(Counters counters) {
-        return new ClusterRow(id, counters, settings, snapshotsEnded, spared);
+        return new ClusterRow(id, counters, settings, snapshotsEnded, spared, balancerEnabled);
     }
 
     /** Returns a copy with these settings. */
     public ClusterRow withSettings(ClusterSettings changed) {
-        return new ClusterRow(id, next, changed, snapshotsEnded, spared);
+        return new ClusterRow(id, next, changed, snapshotsEnded, spared, balancerEnabled);
     }
 
     /** Returns a copy that counts {@code more} additional removed snapshots. */
     public ClusterRow withSnapshotsEnded(int more) {
-        return new ClusterRow(id, next, settings, snapshotsEnded + more, spared);
+        return new ClusterRow(id, next, settings, snapshotsEnded + more, spared, balancerEnabled);
     }
 
     /** Returns a copy whose counters jump to {@code beyond}, and that records the skipped ids. */
     public ClusterRow sparing(Counters beyond) {
-        return new ClusterRow(id, beyond, settings, snapshotsEnded, spared.and(next, beyond));
+        return new ClusterRow(
+                id, beyond, settings, snapshotsEnded, spared.and(next, beyond), balancerEnabled);
     }
 
     /** Returns the mirror ids that these tables have allocated. */

@@ -1,6 +1,8 @@
 package io.ashlar.metadata.model;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * The cluster-wide settings that an operator can change.
@@ -20,6 +22,14 @@ public record ClusterSettings(long copyBytesPerSecond, Duration repairAfter) {
      * finish.
      */
     public static final long LEAST_COPY_RATE = 1 << 20;
+
+    /**
+     * Returns how long a server or device may be down before an extent with one copy left gets a
+     * new mirror.
+     */
+    public Duration urgentRepairAfter() {
+        return Collections.min(List.of(repairAfter, Duration.ofMinutes(1)));
+    }
 
     /** Checks the bounds. */
     public ClusterSettings {

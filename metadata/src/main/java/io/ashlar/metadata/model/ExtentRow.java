@@ -5,6 +5,8 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -38,6 +40,8 @@ import java.util.stream.Stream;
  *     requests, and the next takeover removes them from the set
  * @param losses the epoch and first sequence number of each lossy activation; valid only if {@link
  *     #lossesRecorded} is true
+ * @param move the move of a mirror that is in progress. It ends when either of its mirrors is
+ *     removed, or neither is retiring
  */
 public record ExtentRow(
         ExtentId id,
@@ -54,7 +58,8 @@ public record ExtentRow(
         List<OverrideRecord> overrides,
         FlushedPosition flushed,
         List<MirrorId> rolledBack,
-        LossHistory losses) {
+        LossHistory losses,
+        Optional<MirrorMove> move) {
 
     /** The maximum number of overrides in a row. Older ones are dropped. */
     public static final int MOST_OVERRIDES = 16;
@@ -73,6 +78,9 @@ public record ExtentRow(
         retiring = List.copyOf(retiring);
         overrides = List.copyOf(overrides);
         rolledBack = rolledBack.stream().filter(inSync::contains).toList();
+        if (move.isPresent() && !move.get().continuesWith(mirrors, retiring)) {
+            move = Optional.empty();
+        }
         if (inSync.isEmpty() || !mirrors.containsAll(inSync) || !mirrors.containsAll(retiring)) {
             throw new IllegalArgumentException(
                     "extent "
@@ -84,6 +92,42 @@ public record ExtentRow(
                             + " of mirrors "
                             + mirrors);
         }
+    }
+
+    /** Creates a row without a move. */
+    public ExtentRow(
+            ExtentId id,
+            VolumeId volume,
+            int index,
+            List<MirrorId> mirrors,
+            List<MirrorId> inSync,
+            long setVersion,
+            List<EpochStart> history,
+            long lossyActivations,
+            long lossesTold,
+            List<MirrorId> retiring,
+            long planVersion,
+            List<OverrideRecord> overrides,
+            FlushedPosition flushed,
+            List<MirrorId> rolledBack,
+            LossHistory losses) {
+        this(
+                id,
+                volume,
+                index,
+                mirrors,
+                inSync,
+                setVersion,
+                history,
+                lossyActivations,
+                lossesTold,
+                retiring,
+                planVersion,
+                overrides,
+                flushed,
+                rolledBack,
+                losses,
+                Optional.empty());
     }
 
     /** Creates a row without a loss history. */
@@ -173,42 +217,32 @@ public record ExtentRow(
 
     /** Returns a copy with this in-sync set and the next set version. */
     public ExtentRow withInSync(List<MirrorId> members) {
-        return new ExtentRow(
-                id,
-                volume,
-                index,
-                mirrors,
-                members,
-                setVersion + 1,
-                history,
-                lossyActivations,
-                lossesTold,
-                retiring,
-                planVersion,
-                overrides,
-                flushed,
-                rolledBack,
-                losses);
+        return copy(row -> {
+            row.inSync = members;
+            row.setVersion = setVersion + 1;
+        });
     }
 
     /** Returns a copy with these mirrors, retiring mirrors and plan version. */
     public ExtentRow withPlan(List<MirrorId> all, List<MirrorId> leaving, long version) {
-        return new ExtentRow(
-                id,
-                volume,
-                index,
-                all,
-                inSync,
-                setVersion,
-                history,
-                lossyActivations,
-                lossesTold,
-                leaving,
-                version,
-                overrides,
-                flushed,
-                rolledBack,
-                losses);
+        return copy(row -> {
+            row.mirrors = all;
+            row.retiring = leaving;
+            row.planVersion = version;
+        });
+    }
+
+    /**
+     * Returns a copy with the move's new mirror added, its old mirror retiring, and the next plan
+     * version.
+     */
+    public ExtentRow withMoveStarted(MirrorMove started) {
+        return copy(row -> {
+            row.mirrors = Stream.concat(mirrors.stream(), Stream.of(started.to())).toList();
+            row.retiring = List.of(started.from());
+            row.planVersion = planVersion + 1;
+            row.move = Optional.of(started);
+        });
     }
 
     /** Returns the number of in-sync mirrors that are not retiring. */
@@ -218,22 +252,10 @@ public record ExtentRow(
 
     /** Returns a copy with this epoch history and count of lossy activations. */
     public ExtentRow withHistory(List<EpochStart> epochs, long lossy) {
-        return new ExtentRow(
-                id,
-                volume,
-                index,
-                mirrors,
-                inSync,
-                setVersion,
-                epochs,
-                lossy,
-                lossesTold,
-                retiring,
-                planVersion,
-                overrides,
-                flushed,
-                rolledBack,
-                losses);
+        return copy(row -> {
+            row.history = epochs;
+            row.lossyActivations = lossy;
+        });
     }
 
     /** Whether {@link #losses} covers every lossy activation. */
@@ -243,42 +265,12 @@ public record ExtentRow(
 
     /** Returns a copy with this loss history. */
     public ExtentRow withLosses(LossHistory recorded) {
-        return new ExtentRow(
-                id,
-                volume,
-                index,
-                mirrors,
-                inSync,
-                setVersion,
-                history,
-                lossyActivations,
-                lossesTold,
-                retiring,
-                planVersion,
-                overrides,
-                flushed,
-                rolledBack,
-                recorded);
+        return copy(row -> row.losses = recorded);
     }
 
     /** Returns a copy with this number of losses reported to clients. */
     public ExtentRow withLossesTold(long told) {
-        return new ExtentRow(
-                id,
-                volume,
-                index,
-                mirrors,
-                inSync,
-                setVersion,
-                history,
-                lossyActivations,
-                told,
-                retiring,
-                planVersion,
-                overrides,
-                flushed,
-                rolledBack,
-                losses);
+        return copy(row -> row.lossesTold = told);
     }
 
     /** The in-sync mirrors that were not rolled back. */
@@ -290,32 +282,14 @@ public record ExtentRow(
 
     /** Returns a copy whose flushed position is at least {@code position}. */
     public ExtentRow withFlushed(FlushedPosition position) {
-        return with(flushed.max(position), rolledBack);
+        return copy(row -> row.flushed = flushed.max(position));
     }
 
     /** Returns a copy in which this in-sync mirror is marked as rolled back. */
     public ExtentRow withRolledBack(MirrorId mirror) {
-        return with(
-                flushed, Stream.concat(rolledBack.stream(), Stream.of(mirror)).distinct().toList());
-    }
-
-    private ExtentRow with(FlushedPosition position, List<MirrorId> older) {
-        return new ExtentRow(
-                id,
-                volume,
-                index,
-                mirrors,
-                inSync,
-                setVersion,
-                history,
-                lossyActivations,
-                lossesTold,
-                retiring,
-                planVersion,
-                overrides,
-                position,
-                older,
-                losses);
+        List<MirrorId> all =
+                Stream.concat(rolledBack.stream(), Stream.of(mirror)).distinct().toList();
+        return copy(row -> row.rolledBack = all);
     }
 
     /**
@@ -325,21 +299,67 @@ public record ExtentRow(
     public ExtentRow withOverride(OverrideRecord made) {
         List<OverrideRecord> all = new ArrayList<>(overrides);
         all.add(made);
+        return copy(row -> {
+            row.inSync = made.kept();
+            row.setVersion = setVersion + 1;
+            row.overrides = all.subList(Math.max(0, all.size() - MOST_OVERRIDES), all.size());
+            row.flushed = FlushedPosition.NONE;
+            row.rolledBack = List.of();
+        });
+    }
+
+    private ExtentRow copy(Consumer<Draft> change) {
+        Draft row = new Draft(this);
+        change.accept(row);
         return new ExtentRow(
                 id,
                 volume,
                 index,
-                mirrors,
-                made.kept(),
-                setVersion + 1,
-                history,
-                lossyActivations,
-                lossesTold,
-                retiring,
-                planVersion,
-                all.subList(Math.max(0, all.size() - MOST_OVERRIDES), all.size()),
-                FlushedPosition.NONE,
-                List.of(),
-                losses);
+                row.mirrors,
+                row.inSync,
+                row.setVersion,
+                row.history,
+                row.lossyActivations,
+                row.lossesTold,
+                row.retiring,
+                row.planVersion,
+                row.overrides,
+                row.flushed,
+                row.rolledBack,
+                row.losses,
+                row.move);
+    }
+
+    /** The components that a copy can change. */
+    private static final class Draft {
+        List<MirrorId> mirrors;
+        List<MirrorId> inSync;
+        long setVersion;
+        List<EpochStart> history;
+        long lossyActivations;
+        long lossesTold;
+        List<MirrorId> retiring;
+        long planVersion;
+        List<OverrideRecord> overrides;
+        FlushedPosition flushed;
+        List<MirrorId> rolledBack;
+        LossHistory losses;
+        Optional<MirrorMove> move;
+
+        Draft(ExtentRow row) {
+            mirrors = row.mirrors;
+            inSync = row.inSync;
+            setVersion = row.setVersion;
+            history = row.history;
+            lossyActivations = row.lossyActivations;
+            lossesTold = row.lossesTold;
+            retiring = row.retiring;
+            planVersion = row.planVersion;
+            overrides = row.overrides;
+            flushed = row.flushed;
+            rolledBack = row.rolledBack;
+            losses = row.losses;
+            move = row.move;
+        }
     }
 }

@@ -88,5 +88,29 @@ public enum NewsKind {
      * A backup job succeeded after a failure. Fields: volume (its first volume), count (its number
      * of volumes), other (the runner), text (its store).
      */
-    BACKUP_RECOVERED
+    BACKUP_RECOVERED,
+    /**
+     * A server entered maintenance mode, or renewed it. Fields: server, count (when it expires, in
+     * ms since 1970).
+     */
+    MAINTENANCE_ENTERED,
+    /** A server left maintenance mode. Field: server. */
+    MAINTENANCE_EXITED,
+    /** A server's maintenance mode expired. Field: server. */
+    MAINTENANCE_EXPIRED,
+    /**
+     * A mirror was moved. Fields: volume, count (the extent's index), server and other (the path)
+     * of the target device, text (the source, as {@code server:path}).
+     */
+    MIRROR_MOVED,
+    /** The move of a mirror was cancelled. Fields: as for {@link #MIRROR_MOVED}. */
+    MOVE_CANCELLED,
+    /** A device started draining. Fields: server, other (the device's path). */
+    DEVICE_DRAINING,
+    /** A device stopped draining. Fields: server, other (the device's path). */
+    DEVICE_UNDRAINED,
+    /** A device became slow. Fields: server, other (the device's path), text (its latency). */
+    DEVICE_SLOW,
+    /** A slow device recovered. Fields: server, other (the device's path). */
+    DEVICE_NO_LONGER_SLOW
 }

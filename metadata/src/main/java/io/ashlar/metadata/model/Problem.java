@@ -13,8 +13,17 @@ public record Problem(String kind, String subject, String message) {
     /** A volume has fewer reachable in-sync mirrors than its policy requires. */
     public static final String DEGRADED = "degraded";
 
+    /** Writes to a volume wait, because it has fewer copies than its policy's minimum. */
+    public static final String WRITES_WAIT = "writes-wait";
+
     /** A server is alive, but other servers cannot reach it, or it cannot reach them. */
     public static final String UNREACHABLE = "unreachable";
+
+    /** A device of the server is much slower than the others of its class. */
+    public static final String SLOW_DEVICE = "slow-device";
+
+    /** A resync or a flatten of the volume cannot finish, because a block is unreadable. */
+    public static final String UNREADABLE = "block-unreadable";
 
     /** A scheduled snapshot of a volume was not taken. */
     public static final String SCHEDULE = "schedule";
@@ -25,9 +34,21 @@ public record Problem(String kind, String subject, String message) {
     /** Backups are scheduled, and no runner is alive. */
     public static final String NO_RUNNER = "no-runner";
 
+    /**
+     * No other device can take the mirrors of a draining device. The subject is {@code
+     * server:path}.
+     */
+    public static final String DEVICE_STUCK = "device-drain-stuck";
+
     /** The metadata group tolerates fewer failures than its number of peers should allow. */
     public static final String PEERS = "metadata-peers";
 
     /** No other server can take the mirrors of a draining server. */
     public static final String STUCK = "drain-stuck";
+
+    /** A server is in maintenance mode. */
+    public static final String MAINTENANCE = "maintenance";
+
+    /** A server's maintenance mode expired before the operator ended it. */
+    public static final String MAINTENANCE_EXPIRED = "maintenance-expired";
 }

@@ -38,6 +38,11 @@ public record Publications(long changes, List<Publication> rows) {
         return rows.stream().filter(row -> row.node().equals(node)).findFirst();
     }
 
+    /** Returns whether the publication with this number exists and is read-only. */
+    public boolean isReadOnly(long number) {
+        return rows.stream().anyMatch(row -> row.number() == number && row.readOnly());
+    }
+
     /** Returns a copy with a new publication. */
     public Publications with(String node, boolean readOnly, boolean shared) {
         Publication added = new Publication(changes + 1, node, readOnly, shared);

@@ -23,6 +23,7 @@ import java.util.Set;
  *     lower ones. A feature is enabled only when all live servers support it
  * @param masterKeys the ids of the master keys that the server has; it can serve an encrypted
  *     volume only if one of them wraps the volume's key
+ * @param load the server's device latencies, mirror sizes and copy activity
  */
 public record ServerReport(
         String version,
@@ -31,7 +32,8 @@ public record ServerReport(
         List<Long> reconnected,
         List<VolumeUse> volumes,
         int abilities,
-        Set<MasterId> masterKeys) {
+        Set<MasterId> masterKeys,
+        ServerLoad load) {
 
     /** The feature level that supports snapshots. */
     public static final int SNAPSHOTS = 1;
@@ -42,8 +44,20 @@ public record ServerReport(
     /** The feature level that supports encrypted volumes. */
     public static final int ENCRYPTION = 3;
 
+    /**
+     * The feature level that reports a {@link ServerLoad}, and supports device classes, a minimum
+     * number of copies, and maintenance mode.
+     */
+    public static final int BALANCING = 4;
+
+    /** The feature level that flattens clones on request, and trims deleted volumes. */
+    public static final int FLATTEN = BALANCING;
+
+    /** The feature level that refuses changes from a node with a read-only publication. */
+    public static final int READ_ONLY_PUBLICATIONS = BALANCING;
+
     /** The feature level of servers of this version. */
-    public static final int ABILITIES = ENCRYPTION;
+    public static final int ABILITIES = BALANCING;
 
     /** An empty report, as servers of the first version send it. */
     public static final ServerReport NONE = new ServerReport("", List.of(), List.of());
@@ -93,6 +107,26 @@ public record ServerReport(
         masterKeys = Set.copyOf(masterKeys);
     }
 
+    /** Creates a report without a load. */
+    public ServerReport(
+            String version,
+            List<Unreached> unreached,
+            List<DeviceSpace> devices,
+            List<Long> reconnected,
+            List<VolumeUse> volumes,
+            int abilities,
+            Set<MasterId> masterKeys) {
+        this(
+                version,
+                unreached,
+                devices,
+                reconnected,
+                volumes,
+                abilities,
+                masterKeys,
+                ServerLoad.NONE);
+    }
+
     /** Creates a report with only the version, reachability and device space. */
     public ServerReport(String version, List<Unreached> unreached, List<DeviceSpace> devices) {
         this(version, unreached, devices, List.of());
@@ -110,12 +144,19 @@ public record ServerReport(
     /** Returns a copy with this feature level. */
     public ServerReport withAbilities(int known) {
         return new ServerReport(
-                version, unreached, devices, reconnected, volumes, known, masterKeys);
+                version, unreached, devices, reconnected, volumes, known, masterKeys, load);
     }
 
     /** Returns a copy with these master keys. */
     public ServerReport withMasterKeys(Set<MasterId> keys) {
-        return new ServerReport(version, unreached, devices, reconnected, volumes, abilities, keys);
+        return new ServerReport(
+                version, unreached, devices, reconnected, volumes, abilities, keys, load);
+    }
+
+    /** Returns a copy with this load. */
+    public ServerReport withLoad(ServerLoad next) {
+        return new ServerReport(
+                version, unreached, devices, reconnected, volumes, abilities, masterKeys, next);
     }
 
     /** Whether the server has the master key that unwraps this volume key. */

@@ -2,6 +2,7 @@ package io.ashlar.metadata.model;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.ServerId;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -16,6 +17,7 @@ import java.util.UUID;
  * @param state the state of its session
  * @param nonce the random value that identifies the server's most recently registered process
  * @param draining whether all its mirrors are being moved elsewhere
+ * @param maintenance its maintenance window, which may have expired
  */
 public record ServerRow(
         ServerId id,
@@ -25,15 +27,54 @@ public record ServerRow(
         HostPort nbdAddress,
         ServerState state,
         long nonce,
-        boolean draining) {
+        boolean draining,
+        Optional<MaintenanceWindow> maintenance) {
+    /** Creates the row of a server that is not in maintenance mode. */
+    public ServerRow(
+            ServerId id,
+            UUID identity,
+            String zone,
+            HostPort peerAddress,
+            HostPort nbdAddress,
+            ServerState state,
+            long nonce,
+            boolean draining) {
+        this(id, identity, zone, peerAddress, nbdAddress, state, nonce, draining, Optional.empty());
+    }
+
+    /** Whether the server has a maintenance window that has not expired. */
+    public boolean inMaintenance() {
+        return maintenance.isPresent() && !maintenance.get().expired();
+    }
+
+    /** Whether the server has a maintenance window that expired before the operator ended it. */
+    public boolean maintenanceExpired() {
+        return maintenance.isPresent() && maintenance.get().expired();
+    }
+
+    /**
+     * Whether the server may be given new mirrors and leases: it is alive, and neither draining nor
+     * in maintenance mode.
+     */
+    public boolean inService() {
+        return state == ServerState.ALIVE && !draining && !inMaintenance();
+    }
+
+    /** Returns a copy with this maintenance window. */
+    public ServerRow withMaintenance(Optional<MaintenanceWindow> window) {
+        return new ServerRow(
+                id, identity, zone, peerAddress, nbdAddress, state, nonce, draining, window);
+    }
 
     /** Returns a copy with this session state. */
     public ServerRow withState(ServerState next) {
-        return new ServerRow(id, identity, zone, peerAddress, nbdAddress, next, nonce, draining);
+        return new ServerRow(
+                id, identity, zone, peerAddress, nbdAddress, next, nonce, draining, maintenance);
     }
 
     /** Returns a copy with this draining flag. */
     public ServerRow withDraining(boolean yes) {
-        return new ServerRow(id, identity, zone, peerAddress, nbdAddress, state, nonce, yes);
+        return new ServerRow(
+                id, identity, zone, peerAddress, nbdAddress, state, nonce, yes, maintenance);
     }
 }

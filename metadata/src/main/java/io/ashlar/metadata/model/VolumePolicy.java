@@ -5,16 +5,27 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * A volume's settings for redundancy, rate limits and encryption.
+ * A volume's settings for redundancy, placement, rate limits and encryption.
  *
  * @param mirrors the number of mirrors of each extent, 1 to 8
  * @param minInSync the desired minimum size of the in-sync set, 1 to {@code mirrors}. A mirror that
  *     is merely slow is not removed from the set if fewer members would remain
  * @param limits the rate limits for its clients
  * @param key the wrapped volume key; empty if the volume is not encrypted
+ * @param deviceClass the class of the devices that may store its mirrors; empty for any device
+ * @param strictZones whether the mirrors of an extent must be in distinct zones. Otherwise they
+ *     share a zone when no other is available
+ * @param minCopies the number of mirrors, 1 to {@code mirrors}, that must store a write before it
+ *     is acknowledged. While fewer are in sync, writes wait
  */
 public record VolumePolicy(
-        int mirrors, int minInSync, VolumeLimits limits, Optional<WrappedKey> key) {
+        int mirrors,
+        int minInSync,
+        VolumeLimits limits,
+        Optional<WrappedKey> key,
+        Optional<DeviceClass> deviceClass,
+        boolean strictZones,
+        int minCopies) {
 
     /** The maximum number of mirrors of an extent. */
     public static final int MAX_MIRRORS = 8;
@@ -32,9 +43,60 @@ public record VolumePolicy(
         this(mirrors, minInSync, limits, Optional.empty());
     }
 
+    /**
+     * Creates a policy without placement rules, which acknowledges a write on a single copy if
+     * necessary.
+     */
+    public VolumePolicy(int mirrors, int minInSync, VolumeLimits limits, Optional<WrappedKey> key) {
+        this(mirrors, minInSync, limits, key, Optional.empty(), false, 1);
+    }
+
+    /** Returns a copy with this number of mirrors, and lower minimums if necessary. */
+    public VolumePolicy withMirrors(int count) {
+        return new VolumePolicy(
+                count,
+                Math.min(count, minInSync),
+                limits,
+                key,
+                deviceClass,
+                strictZones,
+                Math.min(count, minCopies));
+    }
+
+    /** Returns a copy that requires this device class. */
+    public VolumePolicy withDeviceClass(Optional<DeviceClass> other) {
+        return new VolumePolicy(mirrors, minInSync, limits, key, other, strictZones, minCopies);
+    }
+
+    /** Returns a copy with or without strict zones. */
+    public VolumePolicy withStrictZones(boolean strict) {
+        return new VolumePolicy(mirrors, minInSync, limits, key, deviceClass, strict, minCopies);
+    }
+
+    /** Returns a copy with this minimum number of copies. */
+    public VolumePolicy withMinCopies(int count) {
+        return new VolumePolicy(mirrors, minInSync, limits, key, deviceClass, strictZones, count);
+    }
+
+    /**
+     * Whether it sets a device class, strict zones or a minimum number of copies. Earlier versions
+     * ignore these rules.
+     */
+    public boolean hasMirrorRules() {
+        return deviceClass.isPresent() || strictZones || minCopies > 1;
+    }
+
+    /** Whether both policies have the same device class, zone rule and minimum number of copies. */
+    public boolean sameMirrorRules(VolumePolicy other) {
+        return deviceClass.equals(other.deviceClass)
+                && strictZones == other.strictZones
+                && minCopies == other.minCopies;
+    }
+
     /** Returns a copy with this wrapped key. */
     public VolumePolicy withKey(Optional<WrappedKey> other) {
-        return new VolumePolicy(mirrors, minInSync, limits, other);
+        return new VolumePolicy(
+                mirrors, minInSync, limits, other, deviceClass, strictZones, minCopies);
     }
 
     /** Whether both policies use the same volume key, however it is wrapped, or both use none. */
@@ -56,6 +118,11 @@ public record VolumePolicy(
                             + mirrors
                             + ", "
                             + minInSync);
+        }
+        if (minCopies < 1 || minCopies > mirrors) {
+            throw new IllegalArgumentException(
+                    "the minimum number of copies must be 1 to the number of mirrors (%d): %d"
+                            .formatted(mirrors, minCopies));
         }
     }
 }

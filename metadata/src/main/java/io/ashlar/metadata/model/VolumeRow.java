@@ -4,6 +4,7 @@ import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.VolumeId;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -21,8 +22,10 @@ import java.util.stream.Stream;
  *     the old values
  * @param origin the parent snapshot of a clone, which supplies its unwritten blocks; empty for any
  *     other volume, whose unwritten blocks read as zeros
- * @param deleted whether the volume was deleted, and is kept only for clones of its snapshots
+ * @param deleted whether the volume was deleted, and is kept only for its snapshots or their clones
  * @param publications the nodes that may use the volume
+ * @param flattening whether a user has asked this clone to copy its parent's data
+ * @param trimmed whether this deleted volume has freed the blocks that no snapshot needs
  */
 public record VolumeRow(
         VolumeId id,
@@ -35,7 +38,38 @@ public record VolumeRow(
         long grownIn,
         Optional<Origin> origin,
         boolean deleted,
-        Publications publications) {
+        Publications publications,
+        boolean flattening,
+        boolean trimmed) {
+
+    /** Creates a volume that is neither being flattened nor trimmed. */
+    public VolumeRow(
+            VolumeId id,
+            String name,
+            long sizeBytes,
+            long extentBytes,
+            List<ExtentId> extents,
+            VolumePolicy policy,
+            Lease lease,
+            long grownIn,
+            Optional<Origin> origin,
+            boolean deleted,
+            Publications publications) {
+        this(
+                id,
+                name,
+                sizeBytes,
+                extentBytes,
+                extents,
+                policy,
+                lease,
+                grownIn,
+                origin,
+                deleted,
+                publications,
+                false,
+                false);
+    }
 
     /** Creates a volume that is not published. */
     public VolumeRow(
@@ -91,83 +125,53 @@ public record VolumeRow(
 
     /** Returns a copy with these volume and extent ids. */
     public VolumeRow withIds(VolumeId other, List<ExtentId> slices) {
-        return new VolumeRow(
-                other,
-                name,
-                sizeBytes,
-                extentBytes,
-                slices,
-                policy,
-                lease,
-                grownIn,
-                origin,
-                deleted,
-                publications);
+        return copy(row -> {
+            row.id = other;
+            row.extents = slices;
+        });
     }
 
     /** Returns a copy with this lease. */
     public VolumeRow withLease(Lease next) {
-        return new VolumeRow(
-                id,
-                name,
-                sizeBytes,
-                extentBytes,
-                extents,
-                policy,
-                next,
-                grownIn,
-                origin,
-                deleted,
-                publications);
+        return copy(row -> row.lease = next);
     }
 
     /** Returns a copy with this parent snapshot, or without one. */
     public VolumeRow withOrigin(Optional<Origin> from) {
-        return new VolumeRow(
-                id,
-                name,
-                sizeBytes,
-                extentBytes,
-                extents,
-                policy,
-                lease,
-                grownIn,
-                from,
-                deleted,
-                publications);
+        return copy(row -> {
+            row.origin = from;
+            row.flattening = flattening && from.isPresent();
+        });
     }
 
     /** Returns a copy that is marked as deleted. */
     public VolumeRow asDeleted() {
-        return new VolumeRow(
-                id,
-                name,
-                sizeBytes,
-                extentBytes,
-                extents,
-                policy,
-                lease,
-                grownIn,
-                origin,
-                true,
-                publications);
+        return copy(row -> row.deleted = true);
+    }
+
+    /** Returns a copy of a clone that is to copy its parent's data. */
+    public VolumeRow asFlattening() {
+        return copy(row -> row.flattening = true);
+    }
+
+    /** Returns a copy of a deleted volume that has freed the blocks that no snapshot needs. */
+    public VolumeRow asTrimmed() {
+        return copy(row -> row.trimmed = true);
+    }
+
+    /** Whether the volume is deleted, and may still have blocks that no snapshot needs. */
+    public boolean needsTrim() {
+        return deleted && !trimmed;
     }
 
     /** Returns a copy with this size, and with these extents appended. */
     public VolumeRow grown(long bytes, List<ExtentId> more) {
         List<ExtentId> all = Stream.concat(extents.stream(), more.stream()).toList();
-        return new VolumeRow(
-                id,
-                name,
-                bytes,
-                extentBytes,
-                all,
-                policy,
-                lease,
-                lease.epoch(),
-                origin,
-                deleted,
-                publications);
+        return copy(row -> {
+            row.sizeBytes = bytes;
+            row.extents = all;
+            row.grownIn = lease.epoch();
+        });
     }
 
     /** Returns a copy with these publications. The coordinator must start a new epoch. */
@@ -181,18 +185,10 @@ public record VolumeRow(
     }
 
     private VolumeRow withPublications(Publications next, long changedIn) {
-        return new VolumeRow(
-                id,
-                name,
-                sizeBytes,
-                extentBytes,
-                extents,
-                policy,
-                lease,
-                changedIn,
-                origin,
-                deleted,
-                next);
+        return copy(row -> {
+            row.grownIn = changedIn;
+            row.publications = next;
+        });
     }
 
     /**
@@ -201,22 +197,62 @@ public record VolumeRow(
      */
     public VolumeRow withPolicy(VolumePolicy next) {
         boolean wrapped = next.sameKey(policy) && next.withKey(policy.key()).equals(policy);
-        return new VolumeRow(
-                id,
-                name,
-                sizeBytes,
-                extentBytes,
-                extents,
-                next,
-                lease,
-                wrapped ? grownIn : lease.epoch(),
-                origin,
-                deleted,
-                publications);
+        return copy(row -> {
+            row.policy = next;
+            row.grownIn = wrapped ? grownIn : lease.epoch();
+        });
     }
 
     /** Whether the size, publications or policy changed during the current coordinator's epoch. */
     public boolean outgrown() {
         return lease.holder().isPresent() && lease.epoch() == grownIn;
+    }
+
+    private VolumeRow copy(Consumer<Draft> change) {
+        Draft row = new Draft(this);
+        change.accept(row);
+        return new VolumeRow(
+                row.id,
+                name,
+                row.sizeBytes,
+                extentBytes,
+                row.extents,
+                row.policy,
+                row.lease,
+                row.grownIn,
+                row.origin,
+                row.deleted,
+                row.publications,
+                row.flattening,
+                row.trimmed);
+    }
+
+    /** The components that a copy can change. */
+    private static final class Draft {
+        VolumeId id;
+        long sizeBytes;
+        List<ExtentId> extents;
+        VolumePolicy policy;
+        Lease lease;
+        long grownIn;
+        Optional<Origin> origin;
+        boolean deleted;
+        Publications publications;
+        boolean flattening;
+        boolean trimmed;
+
+        Draft(VolumeRow row) {
+            id = row.id;
+            sizeBytes = row.sizeBytes;
+            extents = row.extents;
+            policy = row.policy;
+            lease = row.lease;
+            grownIn = row.grownIn;
+            origin = row.origin;
+            deleted = row.deleted;
+            publications = row.publications;
+            flattening = row.flattening;
+            trimmed = row.trimmed;
+        }
     }
 }

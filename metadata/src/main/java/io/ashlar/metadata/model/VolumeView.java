@@ -18,6 +18,8 @@ import java.util.Map;
  *     which that snapshot was taken. The parent is the snapshot that this volume was cloned from,
  *     and is included while the volume or one of its snapshots refers to it. The list is empty if
  *     there is no parent, or if the leader runs an earlier version
+ * @param copiesOrigin whether the volume is a clone that must copy its parent's data; false if the
+ *     leader runs an earlier version
  */
 public record VolumeView(
         VolumeRow volume,
@@ -25,7 +27,19 @@ public record VolumeView(
         Map<MirrorId, LocationRow> locations,
         Map<ServerId, ServerRow> servers,
         List<SnapshotRow> snapshots,
-        List<ExtentCut> originCuts) {
+        List<ExtentCut> originCuts,
+        boolean copiesOrigin) {
+
+    /** Creates the view of a volume that need not copy a parent's data. */
+    public VolumeView(
+            VolumeRow volume,
+            List<ExtentRow> extents,
+            Map<MirrorId, LocationRow> locations,
+            Map<ServerId, ServerRow> servers,
+            List<SnapshotRow> snapshots,
+            List<ExtentCut> originCuts) {
+        this(volume, extents, locations, servers, snapshots, originCuts, false);
+    }
 
     /** Creates a view without the snapshot points of a parent. */
     public VolumeView(

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.raft;
 
+import io.ashlar.metadata.raft.transport.AddresseeCheck;
 import io.ashlar.metadata.raft.transport.DurableAppends;
 import io.ashlar.metadata.raft.transport.ElectionGuard;
 import io.ashlar.metadata.raft.transport.GuardedLogAppender;
@@ -18,8 +19,8 @@ import org.apache.ratis.server.leader.LogAppender;
 
 /**
  * Ratis' gRPC transport, with added safety checks for replication, elections and rollbacks: {@link
- * GuardedLogAppender}, {@link DurableAppends}, {@link ElectionGuard} and {@link RollbackCheck}.
- * Ratis instantiates it by class name.
+ * GuardedLogAppender}, {@link DurableAppends}, {@link AddresseeCheck}, {@link ElectionGuard} and
+ * {@link RollbackCheck}. Ratis instantiates it by class name.
  */
 public final class CarefulRpc implements RpcType {
 
@@ -52,7 +53,8 @@ public final class CarefulRpc implements RpcType {
                         RollbackCheck.in(parameters)
                                 .map(check -> check.around(guarded))
                                 .orElse(guarded);
-                GrpcServices transport = super.newRaftServerRpc(DurableAppends.of(checked));
+                GrpcServices transport =
+                        super.newRaftServerRpc(AddresseeCheck.around(DurableAppends.of(checked)));
                 return guard.map(g -> g.around(transport, server)).orElse(transport);
             }
         };

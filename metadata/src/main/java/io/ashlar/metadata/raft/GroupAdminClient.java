@@ -70,8 +70,25 @@ final class GroupAdminClient {
 
     private final Optional<TlsFiles> tls;
 
+    /** Whether a DNS name may be an alias of the peer that answers. */
+    private final boolean allowsAliases;
+
     GroupAdminClient(Optional<TlsFiles> tls) {
+        this(tls, true);
+    }
+
+    private GroupAdminClient(Optional<TlsFiles> tls, boolean allowsAliases) {
         this.tls = tls;
+        this.allowsAliases = allowsAliases;
+    }
+
+    /**
+     * Returns a client for a peer, which knows the others by their own names. It ignores an answer
+     * from a peer with another name: that one has an outdated address, and may be in another
+     * cluster.
+     */
+    static GroupAdminClient ofPeer(Optional<TlsFiles> tls) {
+        return new GroupAdminClient(tls, false);
     }
 
     /**
@@ -112,6 +129,11 @@ final class GroupAdminClient {
                 return new GroupInfo.Empty(false);
             }
             GroupInfoReply info = peer.info(Group.ID);
+            RaftPeerId answered = RaftPeerId.valueOf(info.getRoleInfoProto().getSelf().getId());
+            if (!allowsAliases && !address.isLiteral() && !answered.equals(id)) {
+                return new GroupInfo.Unavailable(
+                        PeerState.Role.REFUSING, "its name resolves to the peer " + answered);
+            }
             LogInfoProto log = info.getLogInfoProto();
             return log.hasLastEntry() || log.hasLastSnapshot()
                     ? new GroupInfo.Member(

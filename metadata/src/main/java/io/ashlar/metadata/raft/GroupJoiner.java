@@ -75,7 +75,7 @@ final class GroupJoiner implements AutoCloseable {
         this.server = server;
         this.halt = halt;
         this.admitted = admitted;
-        this.admin = new GroupAdminClient(config.tls());
+        this.admin = GroupAdminClient.ofPeer(config.tls());
         this.self = Group.of(List.of(config.self().address())).getPeers().iterator().next();
         this.thread =
                 Thread.ofPlatform().name(config.id() + "-admission").daemon().start(this::run);

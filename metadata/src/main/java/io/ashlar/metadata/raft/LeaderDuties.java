@@ -7,9 +7,11 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.Balancer;
 import io.ashlar.metadata.catalog.GroupState;
 import io.ashlar.metadata.catalog.Handovers;
 import io.ashlar.metadata.catalog.JobScheduler;
+import io.ashlar.metadata.catalog.MaintenanceExpiry;
 import io.ashlar.metadata.catalog.Observed;
 import io.ashlar.metadata.catalog.Reachability;
 import io.ashlar.metadata.catalog.Reader;
@@ -17,6 +19,7 @@ import io.ashlar.metadata.catalog.Reconnects;
 import io.ashlar.metadata.catalog.Repairs;
 import io.ashlar.metadata.catalog.Schedules;
 import io.ashlar.metadata.catalog.Sessions;
+import io.ashlar.metadata.catalog.SlowDevices;
 import io.ashlar.metadata.codec.BatchCodec;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ServerReport;
@@ -27,7 +30,6 @@ import io.ashlar.metadata.raft.leader.GroupEventLogger;
 import io.ashlar.metadata.raft.leader.LeaderCommands;
 import io.ashlar.metadata.raft.leader.LogLagDetector;
 import io.ashlar.metadata.raft.leader.PeerFeatureLevels;
-import io.ashlar.metadata.raft.leader.PeerReconnect;
 import io.ashlar.metadata.raft.leader.ProblemLogger;
 import io.ashlar.metadata.raft.leader.ProcessProbe;
 import io.ashlar.metadata.raft.leader.SlowLeaderTransfer;
@@ -67,13 +69,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the leader's periodic work: it initializes the cluster once, expires and restores the
- * servers' sessions, and starts mirror repairs, scheduled snapshots and backup jobs. One thread
- * checks for due work at the intervals of a {@link DutyTimer}, and proposes the resulting commands
- * through the log.
+ * servers' sessions, and starts mirror repairs and moves, scheduled snapshots and backup jobs. One
+ * thread checks for due work at the intervals of a {@link DutyTimer}, and proposes the resulting
+ * commands through the log.
  *
  * <p>While this peer is not the leader, the thread only checks that Ratis is still running, and
- * tracks how long servers have been down. While the group has no leader, it also reconnects to
- * peers that have restarted.
+ * tracks how long servers have been down.
  */
 final class LeaderDuties implements Leadership, AutoCloseable {
 
@@ -96,10 +97,12 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private final Handovers handovers = new Handovers();
     private final Reconnects reconnects = new Reconnects();
     private final Repairs repairs = new Repairs();
+    private final Balancer balancer = new Balancer();
     private final Schedules schedules = new Schedules();
     private final JobScheduler jobs =
             new JobScheduler(() -> ThreadLocalRandom.current().nextDouble());
     private final Reachability reachability = new Reachability();
+    private final SlowDevices slowDevices;
     private final ProblemLogger problemLogger = new ProblemLogger();
     private final ReadLease lease = new ReadLease();
     private final PeerFeatureLevels levels;
@@ -113,7 +116,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private final ExecutorService ticker;
     private final DutyTimer timer;
     private final ServerStreams streams = new ServerStreams();
-    private final PeerReconnect peerReconnect;
+    private volatile Optional<PeerConnections> connections = Optional.empty();
     private volatile Optional<RaftServer> server = Optional.empty();
     private volatile Observed observed = Observed.NOTHING;
     private Optional<LiveTables> tables = Optional.empty();
@@ -127,6 +130,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     LeaderDuties(PeerConfig config, Halt halt) {
         this.config = config;
         this.halt = halt;
+        this.slowDevices = new SlowDevices(config.latencyWindow());
         this.sessions = new Sessions(config.sessionTerm());
         this.backlog = new LogLagDetector(config.sessionTerm().toNanos() / 4);
         this.timer = new DutyTimer(config.sessionTerm());
@@ -140,9 +144,6 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         this.ticker =
                 Executors.newSingleThreadExecutor(
                         Thread.ofPlatform().name(config.id() + "-duties").daemon().factory());
-        this.peerReconnect =
-                new PeerReconnect(
-                        this::others, this::hasLeader, PeerReconnect::listens, this::reconnect);
     }
 
     /** Returns the registry of the servers' open heartbeat streams. */
@@ -161,6 +162,9 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             tables = Optional.of(live);
         }
         server = Optional.of(running);
+        connections =
+                Optional.of(
+                        new PeerConnections(config.id(), running, this::division, this::others));
         ticker.execute(this::pollUntilClosed);
     }
 
@@ -168,7 +172,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         try {
             while (!ticker.isShutdown()) {
                 tick();
-                if (timer.await(reconnectPeers())) {
+                if (timer.await(pauseNanos())) {
                     restartSessions();
                 }
             }
@@ -186,31 +190,19 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     }
 
     private long pauseNanos() {
-        if (division().filter(DivisionInfo::isLeader).isPresent()) {
-            return timer.intervalNanos();
-        }
-        return hasLeader() ? FOLLOWING_NANOS : LEADERLESS_NANOS;
-    }
-
-    /** Reconnects to peers that have returned, and returns the nanoseconds until the next poll. */
-    private long reconnectPeers() {
         try {
-            peerReconnect.poll();
-            return pauseNanos();
+            if (division().filter(DivisionInfo::isLeader).isPresent()) {
+                return timer.intervalNanos();
+            }
+            return hasLeader() ? FOLLOWING_NANOS : LEADERLESS_NANOS;
         } catch (RuntimeException | Error e) { // rethrowing would end the polling thread
-            LOG.error("{}: probing the other peers failed", config.id(), e);
+            LOG.error("{}: cannot read the peer's role", config.id(), e);
             return LEADERLESS_NANOS;
         }
     }
 
     private boolean hasLeader() {
         return division().filter(d -> d.getLeaderId() != null).isPresent();
-    }
-
-    private void reconnect(HostPort other) {
-        server.orElseThrow()
-                .getServerRpc()
-                .handleException(Group.peerId(other), new IOException("was away"), true);
     }
 
     private Optional<DivisionInfo> division() {
@@ -273,6 +265,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     public void heard(Query.Heartbeat heartbeat) {
         sessions.touch(heartbeat.server(), heartbeat.nonce(), System.nanoTime());
         reachability.heard(heartbeat);
+        slowDevices.heard(heartbeat.report().load().devices());
     }
 
     @Override
@@ -369,9 +362,11 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             ledTerm = term;
             sessions.restart();
             repairs.restart();
+            balancer.restart();
             schedules.restart();
             jobs.restart();
             reachability.restart();
+            slowDevices.restart();
             levels.restart();
             agenda.restart();
             slowLeader.restart(System.nanoTime());
@@ -449,9 +444,12 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         observed = observe(view, now);
         List<Command> due = new ArrayList<>(sessions.due(view, now));
         if (planning) {
-            due.addAll(repairs.due(view, observed.cutOff(), now));
+            due.addAll(repairs.due(view, observed, now));
+            due.addAll(balancer.due(view, group(0), now));
             due.addAll(schedules.due(view, observed.reports(), System.currentTimeMillis(), now));
             due.addAll(jobs.due(view, observed.nowMillis(), now));
+            due.addAll(MaintenanceExpiry.due(view, observed.nowMillis()));
+            due.addAll(slowDevices.due(view, now));
             problemLogger.update(Reader.problems(view, observed));
         }
         probe.probeNew(view.servers().rows());
@@ -524,6 +522,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     @Override
     public void close() {
         ticker.shutdownNow();
+        connections.ifPresent(PeerConnections::close);
         agenda.close();
     }
 }

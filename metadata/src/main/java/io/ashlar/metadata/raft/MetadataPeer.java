@@ -82,7 +82,7 @@ public final class MetadataPeer implements AutoCloseable {
     }
 
     static MetadataPeer start(PeerConfig config, Halt halt, Disk disk) {
-        checkAddress(config.self().address());
+        checkAddress(config.listenAddress());
         PeerDirectory directory = PeerDirectory.open(config);
         LeaderDuties duties = new LeaderDuties(config, halt);
         CatalogStateMachine machine =
@@ -199,6 +199,14 @@ public final class MetadataPeer implements AutoCloseable {
      */
     public boolean isMember() {
         return admission.map(GroupJoiner::hasJoined).orElse(true);
+    }
+
+    /** Returns why the group could not rely on this peer yet; empty if it has caught up. */
+    public Optional<String> notReady() {
+        if (!isMember()) {
+            return Optional.of("has not joined the group yet; a first start needs all peers");
+        }
+        return leads() ? Optional.empty() : guard.progress().obstacle(System.nanoTime());
     }
 
     /** For tests that inspect elections. */

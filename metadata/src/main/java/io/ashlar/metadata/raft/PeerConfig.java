@@ -1,6 +1,8 @@
 package io.ashlar.metadata.raft;
 
+import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.TlsFiles;
+import io.ashlar.metadata.catalog.SlowDevices;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -19,6 +21,9 @@ import java.util.Set;
  * @param keepEntries the number of log entries kept when the log is purged, so that a lagging peer
  *     can catch up without a snapshot
  * @param tls the files for mutual TLS with other peers and with clients
+ * @param listen the address to listen on, if it is not this peer's address in {@code peers}
+ * @param latencyWindow the shortest window in which device latencies are compared to find slow
+ *     devices
  */
 public record PeerConfig(
         String id,
@@ -27,7 +32,9 @@ public record PeerConfig(
         Duration sessionTerm,
         long snapshotEvery,
         long keepEntries,
-        Optional<TlsFiles> tls) {
+        Optional<TlsFiles> tls,
+        Optional<HostPort> listen,
+        Duration latencyWindow) {
 
     /** The default session timeout. */
     public static final Duration DEFAULT_SESSION_TERM = Duration.ofSeconds(2);
@@ -51,6 +58,27 @@ public record PeerConfig(
         }
     }
 
+    /** Creates a configuration that listens on this peer's address in {@code peers}. */
+    public PeerConfig(
+            String id,
+            List<PeerAddress> peers,
+            Path directory,
+            Duration sessionTerm,
+            long snapshotEvery,
+            long keepEntries,
+            Optional<TlsFiles> tls) {
+        this(
+                id,
+                peers,
+                directory,
+                sessionTerm,
+                snapshotEvery,
+                keepEntries,
+                tls,
+                Optional.empty(),
+                SlowDevices.INTERVAL);
+    }
+
     /**
      * Returns a configuration with the default session term and log limits.
      *
@@ -71,17 +99,52 @@ public record PeerConfig(
 
     /** Returns a copy with another session term. */
     public PeerConfig withSessionTerm(Duration term) {
-        return new PeerConfig(id, peers, directory, term, snapshotEvery, keepEntries, tls);
+        return new PeerConfig(
+                id, peers, directory, term, snapshotEvery, keepEntries, tls, listen, latencyWindow);
     }
 
     /** Returns a copy with another snapshot interval and number of kept entries. */
     public PeerConfig withLog(long snapshotAfter, long keep) {
-        return new PeerConfig(id, peers, directory, sessionTerm, snapshotAfter, keep, tls);
+        return new PeerConfig(
+                id, peers, directory, sessionTerm, snapshotAfter, keep, tls, listen, latencyWindow);
+    }
+
+    /** Returns a copy with another window for device latencies. */
+    public PeerConfig withLatencyWindow(Duration window) {
+        return new PeerConfig(
+                id, peers, directory, sessionTerm, snapshotEvery, keepEntries, tls, listen, window);
     }
 
     /** Returns a copy with other TLS files, or without TLS. */
     public PeerConfig withTls(Optional<TlsFiles> files) {
-        return new PeerConfig(id, peers, directory, sessionTerm, snapshotEvery, keepEntries, files);
+        return new PeerConfig(
+                id,
+                peers,
+                directory,
+                sessionTerm,
+                snapshotEvery,
+                keepEntries,
+                files,
+                listen,
+                latencyWindow);
+    }
+
+    /** Returns a copy with another address to listen on. */
+    public PeerConfig withListen(Optional<HostPort> address) {
+        return new PeerConfig(
+                id,
+                peers,
+                directory,
+                sessionTerm,
+                snapshotEvery,
+                keepEntries,
+                tls,
+                address,
+                latencyWindow);
+    }
+
+    HostPort listenAddress() {
+        return listen.orElseGet(() -> self().address());
     }
 
     /** Returns this peer's entry in {@code peers}. */

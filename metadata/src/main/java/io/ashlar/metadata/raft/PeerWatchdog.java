@@ -94,10 +94,9 @@ final class PeerWatchdog implements AutoCloseable {
                         .map(PeerAddress::address)
                         .filter(other -> !other.equals(address))
                         .toList();
-        return new GroupAdminClient(config.tls())
-                .ask(others).values().stream()
-                        .anyMatch(peerInfo ->
-                                peerInfo instanceof GroupInfo.Member m && m.hears().contains(self));
+        return GroupAdminClient.ofPeer(config.tls()).ask(others).values().stream()
+                .anyMatch(peerInfo ->
+                        peerInfo instanceof GroupInfo.Member m && m.hears().contains(self));
     }
 
     private void refuse() {

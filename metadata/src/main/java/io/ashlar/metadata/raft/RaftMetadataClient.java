@@ -28,6 +28,7 @@ import io.ashlar.metadata.raft.protocol.ClientSettings;
 import io.ashlar.metadata.raft.protocol.Group;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,6 +43,7 @@ import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
@@ -196,7 +198,9 @@ public final class RaftMetadataClient implements MetadataClient {
 
     private Answer findLeaderWith(Query.Heartbeat heartbeat) {
         Answer answer = call(heartbeat);
-        rpc.address(client.getLeaderId()).ifPresent(peer -> heartbeats.answeredBy(peer, heartbeat));
+        RaftPeerId leader = client.getLeaderId();
+        rpc.address(leader)
+                .ifPresent(peer -> heartbeats.answeredBy(peer, rpc.addressedTo(leader), heartbeat));
         return answer;
     }
 
@@ -313,6 +317,9 @@ public final class RaftMetadataClient implements MetadataClient {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (String.valueOf(cause.getMessage()).contains("Connection refused")) {
                 return "connection refused";
+            }
+            if (cause instanceof UnknownHostException) {
+                return "a peer's name does not resolve";
             }
         }
         return "no answer in time";

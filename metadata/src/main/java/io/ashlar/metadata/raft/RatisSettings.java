@@ -30,9 +30,9 @@ final class RatisSettings {
         // needed: to Raft, a pause is the same as a network outage.
         RaftServerConfigKeys.setCloseThreshold(p, TimeDuration.valueOf(3650, TimeUnit.DAYS));
 
-        // Listen only on the configured address, never on the wildcard.
-        GrpcConfigKeys.Server.setHost(p, config.self().address().host());
-        GrpcConfigKeys.Server.setPort(p, config.self().address().port());
+        // Listen only on the configured address; Ratis would choose the wildcard.
+        GrpcConfigKeys.Server.setHost(p, config.listenAddress().host());
+        GrpcConfigKeys.Server.setPort(p, config.listenAddress().port());
         GrpcConfigKeys.Server.setBossGroupSize(p, 1);
         GrpcConfigKeys.Server.setWorkerGroupSize(p, 2);
         elections(p);

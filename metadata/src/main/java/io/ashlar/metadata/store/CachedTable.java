@@ -2,7 +2,6 @@ package io.ashlar.metadata.store;
 
 import io.ashlar.metadata.table.Table;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -21,11 +20,9 @@ final class CachedTable<K, V> {
         return new View(stored);
     }
 
-    private final class View implements Table<K, V> {
-        private final Table<K, V> stored;
-
+    private final class View extends ReadOnlyTable<K, V> {
         View(Table<K, V> stored) {
-            this.stored = stored;
+            super(stored);
         }
 
         @Override
@@ -42,26 +39,6 @@ final class CachedTable<K, V> {
                 cached = Optional.of(rows);
             }
             cached.orElseThrow().forEach(visitor);
-        }
-
-        @Override
-        public void scan(K first, K last, BiConsumer<? super K, ? super V> visitor) {
-            stored.scan(first, last, visitor);
-        }
-
-        @Override
-        public List<Map.Entry<K, V>> page(K first, K last, int most) {
-            return stored.page(first, last, most);
-        }
-
-        @Override
-        public void put(K key, V row) {
-            throw new UnsupportedOperationException("a view is read only");
-        }
-
-        @Override
-        public void remove(K key) {
-            throw new UnsupportedOperationException("a view is read only");
         }
     }
 }

@@ -88,14 +88,18 @@ record Column<K, V>(
 
     /**
      * Returns the database format that a volume's row requires. The first version would drop a
-     * volume's publications, limits and key, so it must not open a database that has any.
+     * volume's publications, limits and key, so it must not open a database that has any. Versions
+     * of the second format would drop the rules for its mirrors.
      */
     private static long formatOf(VolumeRow row) {
+        if (row.policy().hasMirrorRules()) {
+            return Store.FORMAT;
+        }
         boolean plain =
                 row.publications().equals(Publications.NONE)
                         && row.policy().limits().equals(VolumeLimits.NONE)
                         && row.policy().key().isEmpty();
-        return plain ? Store.FIRST_FORMAT : Store.FORMAT;
+        return plain ? Store.FIRST_FORMAT : Store.SECOND_FORMAT;
     }
 
     static final Column<String, VolumeId> NAMES =
@@ -150,7 +154,11 @@ record Column<K, V>(
                     id -> Keys.uuid(id.value()),
                     bytes -> new DeviceId(Keys.uuid(bytes)),
                     row -> RowCodec.encode(row).toByteArray(),
-                    parser("devices", Rows.DeviceRow.parser(), RowCodec::decode));
+                    parser("devices", Rows.DeviceRow.parser(), RowCodec::decode),
+                    row ->
+                            row.deviceClass().isPresent() || row.draining()
+                                    ? Store.FORMAT
+                                    : Store.FIRST_FORMAT);
 
     static final Column<DeviceId, Usage> USAGE =
             new Column<>(
@@ -181,7 +189,7 @@ record Column<K, V>(
                                     new SnapshotId(Keys.second(bytes))),
                     row -> RowCodec.encode(row).toByteArray(),
                     parser("snapshots", Rows.SnapshotRow.parser(), RowCodec::decode),
-                    _ -> Store.FORMAT);
+                    _ -> Store.SECOND_FORMAT);
 
     static final Column<SnapshotId, VolumeId> PLANNED =
             new Column<>(
@@ -278,7 +286,7 @@ record Column<K, V>(
                     Keys::number,
                     row -> RowCodec.encode(row).toByteArray(),
                     parser("schedules", Rows.ScheduleRow.parser(), RowCodec::decode),
-                    _ -> Store.FORMAT);
+                    _ -> Store.SECOND_FORMAT);
 
     static final Column<Long, JobRow> JOBS =
             new Column<>(
@@ -288,7 +296,7 @@ record Column<K, V>(
                     Keys::number,
                     row -> JobCodec.encode(row).toByteArray(),
                     parser("jobs", Rows.JobRow.parser(), JobCodec::decode),
-                    _ -> Store.FORMAT);
+                    _ -> Store.SECOND_FORMAT);
 
     static final Column<Long, RunnerRow> RUNNERS =
             new Column<>(

@@ -29,7 +29,10 @@ public final class Store implements AutoCloseable {
      * would lose. The first version must refuse to open such tables, because it could, for example,
      * delete a volume and leave its snapshots behind.
      */
-    static final int FORMAT = 2;
+    static final int SECOND_FORMAT = 2;
+
+    /** The format of tables with device classes, draining devices or rules for mirrors. */
+    static final int FORMAT = 3;
 
     static final byte[] FORMAT_KEY = Keys.text("format");
     private static final byte[] APPLIED_KEY = Keys.text("applied");
@@ -117,7 +120,9 @@ public final class Store implements AutoCloseable {
                     new StoredTables(
                             bytes,
                             servers.over(new StoredTable<>(Column.SERVERS, bytes)),
-                            devices.over(new StoredTable<>(Column.DEVICES, bytes)));
+                            devices.over(new StoredTable<>(Column.DEVICES, bytes)),
+                            new RecentRows<>(new StoredTable<>(Column.VOLUMES, bytes)),
+                            new RecentRows<>(new StoredTable<>(Column.LOCATIONS, bytes)));
         }
         try (bytes) {
             return reading.apply(view);

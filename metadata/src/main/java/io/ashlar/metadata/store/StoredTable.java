@@ -59,7 +59,11 @@ record StoredTable<K, V>(Column<K, V> column, Bytes bytes) implements Table<K, V
     @Override
     public void put(K key, V row) {
         long format = column.format().applyAsLong(row);
-        if (format > Store.FIRST_FORMAT) {
+        if (format > Store.FIRST_FORMAT
+                && format
+                        > bytes.get(Database.DEFAULT, Store.FORMAT_KEY)
+                                .map(Keys::number)
+                                .orElse(0L)) {
             bytes.put(Database.DEFAULT, Store.FORMAT_KEY, Keys.number(format));
         }
         bytes.put(column.number(), column.stored(key), column.rowBytes().apply(row));

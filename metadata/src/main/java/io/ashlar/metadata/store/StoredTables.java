@@ -37,7 +37,11 @@ import java.util.function.Function;
 
 /** Presents the key-value storage as the complete set of mapping tables. */
 record StoredTables(
-        Bytes bytes, Table<ServerId, ServerRow> servers, Table<DeviceId, DeviceRow> devices)
+        Bytes bytes,
+        Table<ServerId, ServerRow> servers,
+        Table<DeviceId, DeviceRow> devices,
+        Table<VolumeId, VolumeRow> volumes,
+        Table<MirrorId, LocationRow> locations)
         implements Tables {
 
     private static final byte[] CLUSTER = Keys.text("cluster");
@@ -54,12 +58,9 @@ record StoredTables(
         this(
                 bytes,
                 new StoredTable<>(Column.SERVERS, bytes),
-                new StoredTable<>(Column.DEVICES, bytes));
-    }
-
-    @Override
-    public Table<VolumeId, VolumeRow> volumes() {
-        return new StoredTable<>(Column.VOLUMES, bytes);
+                new StoredTable<>(Column.DEVICES, bytes),
+                new StoredTable<>(Column.VOLUMES, bytes),
+                new StoredTable<>(Column.LOCATIONS, bytes));
     }
 
     @Override
@@ -75,11 +76,6 @@ record StoredTables(
     @Override
     public Table<ExtentId, ExtentRow> extents() {
         return new StoredTable<>(Column.EXTENTS, bytes);
-    }
-
-    @Override
-    public Table<MirrorId, LocationRow> locations() {
-        return new StoredTable<>(Column.LOCATIONS, bytes);
     }
 
     @Override

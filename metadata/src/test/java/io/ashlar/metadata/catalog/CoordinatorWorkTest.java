@@ -58,11 +58,11 @@ class CoordinatorWorkTest {
     }
 
     @Test
-    void theFirstLiveServerWithAnInSyncMirrorIsChosen() {
+    void oneLiveServerWithAnInSyncMirrorIsChosen() {
         catalog.submit(new Command.ReleaseLease(VOLUME, holder(1, 1), 1));
-        assertEquals(List.of(VOLUME), neglected(server(1)));
+        assertEquals(List.of(VOLUME), neglected(server(3)));
         assertEquals(List.of(), neglected(server(2)), "its copy is not good");
-        assertEquals(List.of(), neglected(server(3)), "not the first");
+        assertEquals(List.of(), neglected(server(1)), "not chosen by the hash");
     }
 
     @Test
@@ -74,7 +74,7 @@ class CoordinatorWorkTest {
     @Test
     void aCoordinatorOfAnEarlierProcessIsReplaced() {
         catalog.submit(register(1, 2));
-        assertEquals(List.of(VOLUME), neglected(server(1)));
+        assertEquals(List.of(VOLUME), neglected(server(3)));
     }
 
     @Test
@@ -82,6 +82,7 @@ class CoordinatorWorkTest {
         catalog.submit(new Command.ExpireServer(server(2), 1));
         catalog.submit(new Command.ReleaseLease(VOLUME, holder(1, 1), 1));
         assertEquals(List.of(), neglected(server(1)));
+        assertEquals(List.of(), neglected(server(3)));
     }
 
     /** Otherwise every idle volume with a mirror there would be taken over every two seconds. */
@@ -89,8 +90,8 @@ class CoordinatorWorkTest {
     void thereIsNothingToDoWhileTheMirrorsDeviceHasFailed() {
         catalog.submit(new Command.ReleaseLease(VOLUME, holder(1, 1), 1));
         catalog.submit(new Command.ReportDevice(server(2), device(2), true));
-        assertEquals(List.of(), neglected(server(1)));
+        assertEquals(List.of(), neglected(server(3)));
         catalog.submit(new Command.ReportDevice(server(2), device(2), false));
-        assertEquals(List.of(VOLUME), neglected(server(1)));
+        assertEquals(List.of(VOLUME), neglected(server(3)));
     }
 }

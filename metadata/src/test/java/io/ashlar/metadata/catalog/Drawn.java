@@ -156,7 +156,7 @@ public final class Drawn {
                             512L * (1 + upTo(1 << 20)),
                             1L << (20 + upTo(8)) << 2,
                             new VolumePolicy(1 + upTo(4), 1));
-            case 6 -> new Command.DeleteVolume(name, upTo(2) == 0, upTo(2) == 0);
+            case 6 -> deleted(name);
             case 7, 8, 9 ->
                     one(tables.volumes().rows())
                             .<Command>map(v ->
@@ -173,6 +173,12 @@ public final class Drawn {
                                     e -> new Command.ChangeMembers(List.of(change(e), change(e))))
                             .orElseGet(() -> register(n, nonce, "zone-" + n % 3, GIB));
         };
+    }
+
+    private Command deleted(String name) {
+        boolean force = upTo(2) == 0;
+        boolean snapshots = upTo(2) == 0;
+        return new Command.DeleteVolume(name, force, snapshots, force && !snapshots);
     }
 
     private Command configured(VolumeRow volume) {

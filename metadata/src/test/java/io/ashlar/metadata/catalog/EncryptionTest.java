@@ -12,8 +12,10 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.List;
 import java.util.Optional;
@@ -137,5 +139,28 @@ class EncryptionTest {
                         new Command.CloneSnapshot(
                                 new UUID(5, 5), "secret", "monday", "heir", 0, PLAIN));
         assertEquals(encrypted(OLD), Cluster.view(clone).volume().policy());
+    }
+
+    /** Placement and the balancer do not consider keys. */
+    @Test
+    void aServerWithTheKeyRepairsAVolumeWhoseMirrorsAreAllOnServersWithoutIt() {
+        VolumeView view = Cluster.view(create("secret", encrypted(OLD)));
+        VolumeId secret = view.volume().id();
+        ExtentRow extent = view.extents().getFirst();
+        acquire(secret, 2);
+        catalog.submit(
+                new Command.ChangeMembers(
+                        List.of(
+                                new Command.RemoveMember(
+                                        extent.id(), 1, 1, extent.mirrors().getFirst()))));
+        catalog.submit(new Command.ReleaseLease(secret, holder(2, 1), 1));
+        catalog.submit(Cluster.register(4, 1));
+        hear(2, Set.of());
+        hear(3, Set.of());
+        hear(4, Set.of(OLD));
+
+        Answer.Volumes work = (Answer.Volumes) catalog.ask(new Query.ListNeglected(server(4)));
+
+        assertEquals(List.of(secret), work.volumes().stream().map(VolumeRow::id).toList());
     }
 }

@@ -140,4 +140,25 @@ class HandoversTest {
         assertEquals(1, told(1, 10).size());
         assertTrue(told(1, 11).isEmpty());
     }
+
+    private VolumeId lease(String name, long nonce) {
+        VolumeId id = view(catalog.submit(createVolume(name, GIB, 3))).volume().id();
+        assertInstanceOf(
+                Answer.LeaseGranted.class,
+                catalog.submit(new Command.AcquireLease(id, holder(1, nonce), false)));
+        return id;
+    }
+
+    @Test
+    void leasesOfAnEarlierProcessDoNotBlockADrain() {
+        for (int i = 0; i < 20; i++) {
+            lease("idle-" + i, 1);
+        }
+        catalog.submit(Cluster.register(1, 2));
+        VolumeId used = lease("used", 2);
+
+        catalog.submit(new Command.DrainServer(server(1), true));
+
+        assertEquals(List.of(used), told(1, 0).stream().map(Answer.Handover::volume).toList());
+    }
 }

@@ -2,6 +2,7 @@ package io.ashlar.metadata.catalog;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.id.ExtentId;
@@ -21,6 +22,7 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.MemoryTables;
@@ -32,7 +34,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -80,10 +84,15 @@ class LawsTest {
         for (ExtentRow row : tables.extents().rows()) {
             VolumeRow volume = tables.volumes().get(row.volume()).orElseThrow();
             int wanted = volume.policy().mirrors();
-            long there = row.inSync().stream().filter(reach::has).count();
+            long there =
+                    row.inSync().stream()
+                            .filter(reach::has)
+                            .map(m -> tables.locations().get(m).orElseThrow().server())
+                            .distinct()
+                            .count();
             extents += there < wanted ? 1 : 0;
             moving += row.retiring().isEmpty() && row.mirrors().size() == wanted ? 0 : 1;
-            if (there < wanted && !volume.deleted()) {
+            if (there < wanted) {
                 degraded.add(volume.id());
             }
             if (there == 0) {
@@ -191,6 +200,52 @@ class LawsTest {
         Map<SnapshotId, VolumeId> index = new HashMap<>();
         tables.planned().scan(index::put);
         assertEquals(planned, index);
+        checkNames(tables);
+    }
+
+    /** A volume has its name until it is deleted and has no snapshots left. */
+    private static void checkNames(TablesView tables) {
+        Map<String, VolumeId> expected = new HashMap<>();
+        int existing = 0;
+        for (VolumeRow volume : tables.volumes().rows()) {
+            List<SnapshotRow> snapshots = Views.namedSnapshots(tables, volume.id());
+            if (volume.deleted()) {
+                assertTrue(
+                        !Views.snapshots(tables, volume.id()).isEmpty(),
+                        "kept for nothing: " + volume);
+                assertTrue(snapshots.stream().allMatch(SnapshotRow::taken), snapshots.toString());
+            } else {
+                existing++;
+            }
+            if (!volume.deleted() || !snapshots.isEmpty()) {
+                assertNull(expected.put(volume.name(), volume.id()), "twice: " + volume.name());
+            }
+        }
+        Map<String, VolumeId> names = new HashMap<>();
+        tables.names().scan(names::put);
+        assertEquals(expected, names);
+        assertEquals(existing, tables.tally().volumes());
+    }
+
+    @Test
+    void namesStayConsistentWhileSnapshotsOutliveTheirVolumes() {
+        long removed = LongStream.of(71, 72, 73).map(LawsTest::checkNamesAfterEachCommand).sum();
+        assertTrue(removed > 3, "too few retained volumes were removed: " + removed);
+    }
+
+    /** Returns how many deleted volumes were first kept for their snapshots, and then removed. */
+    private static long checkNamesAfterEachCommand(long seed) {
+        MemoryTables tables = new MemoryTables();
+        Drawn drawn = new Drawn(tables, seed);
+        Set<VolumeId> retained = new HashSet<>();
+        for (int i = 0; i < 4 * COMMANDS; i++) {
+            drawn.step();
+            checkNames(tables);
+            tables.volumes().rows().stream()
+                    .filter(VolumeRow::deleted)
+                    .forEach(row -> retained.add(row.id()));
+        }
+        return retained.stream().filter(id -> tables.volumes().get(id).isEmpty()).count();
     }
 
     @ParameterizedTest

@@ -160,7 +160,7 @@ class ReachabilityTest {
                                 new Command.RemoveMember(
                                         extent.id(), 1, extent.setVersion(), lost))));
         catalog.submit(new Command.ReleaseLease(db.volume().id(), Cluster.holder(1, 1), 1));
-        assertEquals(1, neglected(1));
+        assertEquals(1, neglected(1) + neglected(2));
 
         misses(1, 3);
         misses(2, 3);

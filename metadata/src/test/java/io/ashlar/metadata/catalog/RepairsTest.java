@@ -16,10 +16,10 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeRow;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,7 +27,9 @@ import org.junit.jupiter.api.Test;
 /** Tests repairs, on a volume with mirrors on servers 1 and 2 of three. Server 1 coordinates it. */
 class RepairsTest {
 
-    private static final long GRACE = ClusterSettings.DEFAULT.repairAfter().toNanos();
+    /** The grace period of an extent with one copy left. */
+    private static final long GRACE = Duration.ofMinutes(1).toNanos();
+
     private static final VolumeId VOLUME = new VolumeId(1);
     private static final ExtentId EXTENT = new ExtentId(1);
     private static final MirrorId A = new MirrorId(1);

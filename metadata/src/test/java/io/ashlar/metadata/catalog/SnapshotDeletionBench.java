@@ -1,14 +1,10 @@
 package io.ashlar.metadata.catalog;
 
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.store.Applied;
 import io.ashlar.metadata.store.Store;
-import io.ashlar.metadata.table.Tables;
-import io.ashlar.metadata.table.TablesView;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.function.Function;
 
 /** The leader's CPU time for one deletion, on RocksDB. Run by {@code ops/bench/snapshots}. */
 public final class SnapshotDeletionBench {
@@ -17,25 +13,6 @@ public final class SnapshotDeletionBench {
     private static final int SNAPSHOTS_EACH = 100;
 
     private SnapshotDeletionBench() {}
-
-    private static final class OnDisk implements ManySnapshots.Storage {
-        private final Store store;
-        private long index;
-
-        OnDisk(Store store) {
-            this.store = store;
-        }
-
-        @Override
-        public <T> T read(Function<TablesView, T> reading) {
-            return store.read(reading);
-        }
-
-        @Override
-        public <T> T apply(Function<Tables, T> change) {
-            return store.apply(new Applied(1, ++index), change);
-        }
-    }
 
     /** Takes a directory, the number of servers, and the number of deletions. */
     public static void main(String[] args) {

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.codec;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.id.ClusterId;
@@ -23,6 +24,15 @@ class MarkCodecTest {
     @Test
     void hasItsGoldenBytes() {
         assertEquals(GOLDEN, HexFormat.of().formatHex(MarkCodec.toBytes(TRAILER)));
+    }
+
+    @Test
+    void theAddresseeHasItsGoldenBytes() {
+        byte[] golden = HexFormat.of().parseHex("ca3e026d31");
+
+        assertArrayEquals(golden, MarkCodec.addressedTo("m1"));
+        assertEquals(Optional.of("m1"), MarkCodec.addressee(ByteBuffer.wrap(golden)));
+        assertEquals(Optional.empty(), MarkCodec.fromBytes(ByteBuffer.wrap(golden)));
     }
 
     @Test

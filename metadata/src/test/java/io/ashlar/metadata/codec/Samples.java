@@ -25,6 +25,7 @@ import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.Counters;
+import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
@@ -40,6 +41,9 @@ import io.ashlar.metadata.model.JobState;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.LossHistory;
+import io.ashlar.metadata.model.MaintenanceWindow;
+import io.ashlar.metadata.model.MirrorMove;
+import io.ashlar.metadata.model.MoveView;
 import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.Origin;
@@ -121,6 +125,8 @@ final class Samples {
                     List.of());
     private static final SnapshotId SNAPSHOT = new SnapshotId(304);
     private static final long AT = 1_795_000_000_000L;
+    private static final MaintenanceWindow WINDOW =
+            new MaintenanceWindow(AT - 9, AT, MaintenanceWindow.Check.ALLOW_NO_SPARE, false);
     private static final ExtentCut CUT = new ExtentCut(EXTENT, 9, 1L << 33);
     private static final SnapshotRow SNAPSHOT_ROW =
             new SnapshotRow(SNAPSHOT, VOLUME, "monday", 1L << 40, AT, List.of(CUT));
@@ -291,7 +297,24 @@ final class Samples {
                 new Event.JobEnded(310, 6, true, "full"),
                 new Event.BackupRecorded(BACKUP, 310, 6),
                 new Event.RunnerRegistered(7, "runner-1"),
-                new Event.RunnerRemoved(7, "gone"));
+                new Event.RunnerRemoved(7, "gone"),
+                new Event.MaintenanceChanged(
+                        SERVER,
+                        Optional.of(WINDOW.asExpired()),
+                        Optional.of(WINDOW),
+                        List.of(new ServerId("server-2"))),
+                new Event.FlattenRequested(VOLUME),
+                new Event.VolumeTrimmed(VOLUME),
+                new Event.DeviceClassSet(
+                        SERVER, DEVICE, new DeviceClass("hdd"), DeviceClass.Source.CONFIGURATION),
+                new Event.MovesStarted(
+                        new Counters(5, 6, 302),
+                        MirrorMove.Reason.FILL,
+                        List.of(new Event.MovesStarted.Start(4, OTHER, LOCATION_ROW, 1L << 33))),
+                new Event.DeviceDraining(DEVICE, true),
+                new Event.BalancerSwitched(false),
+                new Event.DeviceSlowChanged(DEVICE, true, "200 ms"),
+                new Event.VolumeDeleted(VOLUME, new Lease(9, Optional.empty()), false, true));
     }
 
     static List<Command> commands() {
@@ -363,7 +386,21 @@ final class Samples {
                 new Command.EndJob(310, 6, true, "full"),
                 new Command.RecordBackup(BACKUP, 310, 6),
                 new Command.RegisterRunner(7, "runner-1"),
-                new Command.RemoveRunner(7, true));
+                new Command.RemoveRunner(7, true),
+                new Command.EnterMaintenance(
+                        SERVER, Duration.ofHours(1), MaintenanceWindow.Check.NONE),
+                new Command.ExitMaintenance(SERVER),
+                new Command.ExpireMaintenance(SERVER, AT),
+                new Command.FlattenVolume(VOLUME),
+                new Command.RecordTrimmed(VOLUME),
+                new Command.SetDeviceClass(
+                        SERVER, DEVICE, new DeviceClass("hdd"), DeviceClass.Source.OPERATOR),
+                new Command.MoveMirrors(
+                        List.of(MIRROR, OTHER), List.of(DEVICE), MirrorMove.Reason.DRAIN),
+                new Command.DrainDevice(SERVER, DEVICE, true),
+                new Command.SwitchBalancer(false),
+                new Command.SetDeviceSlow(DEVICE, true, "200 ms"),
+                new Command.DeleteVolume("db", false, false, true));
     }
 
     private static final ServerReport REPORT =
@@ -452,7 +489,11 @@ final class Samples {
                 new Ask.Of(new Query.ListInSyncMirrors(DEVICE, 301)),
                 new Ask.Of(new Query.ListJobs(List.of(VOLUME))),
                 new Ask.Of(new Query.RunnerHeartbeat(7, true)),
-                new Ask.Of(new Query.ListMirrors(SERVER, 5, 6, true)));
+                new Ask.Of(new Query.ListMirrors(SERVER, 5, 6, true)),
+                new Ask.Of(new Query.ShowMaintenance(SERVER)),
+                new Ask.Of(new Query.ShowBalance(true)),
+                new Ask.Of(new Query.ShowVolume("db", true)),
+                new Ask.Of(new Query.ListVolumes(false, VolumeSelection.ALL, true)));
     }
 
     static List<Reply> replies() {
@@ -675,6 +716,69 @@ final class Samples {
                                                                                         3, 1),
                                                                                 new EpochStart(
                                                                                         9,
-                                                                                        70))))))))));
+                                                                                        70))))))))),
+                new Reply.Answered(
+                        new Answer.MaintenanceStatus(
+                                SERVER_ROW.withMaintenance(Optional.of(WINDOW)),
+                                "risk",
+                                List.of("a"),
+                                List.of("b"),
+                                List.of("c"))),
+                new Reply.Answered(
+                        new Answer.Volume(
+                                new VolumeView(
+                                        VOLUME_ROW
+                                                .withOrigin(Optional.of(ORIGIN))
+                                                .asFlattening()
+                                                .asTrimmed(),
+                                        List.of(EXTENT_ROW),
+                                        Map.of(MIRROR, LOCATION_ROW),
+                                        Map.of(SERVER, SERVER_ROW),
+                                        List.of(),
+                                        List.of(),
+                                        true))),
+                new Reply.Answered(
+                        new Answer.Balance(
+                                true,
+                                "paused",
+                                0.25,
+                                List.of(
+                                        new MoveView(
+                                                "a",
+                                                1,
+                                                DEVICE,
+                                                DEVICE,
+                                                MirrorMove.Reason.ZONE,
+                                                1L << 33,
+                                                7)),
+                                List.of(
+                                        new MoveView(
+                                                "b",
+                                                0,
+                                                DEVICE,
+                                                DEVICE,
+                                                MirrorMove.Reason.CLASS,
+                                                8,
+                                                0)),
+                                List.of(PROBLEM))),
+                new Reply.Answered(
+                        new Answer.MembersChanged(
+                                List.of(
+                                        new Answer.MemberResult(
+                                                true,
+                                                9,
+                                                List.of(
+                                                        EXTENT_ROW.withMoveStarted(
+                                                                new MirrorMove(
+                                                                        MIRROR,
+                                                                        new MirrorId(309),
+                                                                        MirrorMove.Reason.FULL,
+                                                                        1L << 33))))))),
+                new Reply.Answered(
+                        new Answer.TablePart(
+                                List.of(
+                                        new TableRow.Cluster(
+                                                ClusterRow.UNFORMED.withBalancerEnabled(false))),
+                                true)));
     }
 }

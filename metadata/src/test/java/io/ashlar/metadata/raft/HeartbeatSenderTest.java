@@ -49,7 +49,7 @@ final class HeartbeatSenderTest {
     private static HeartbeatSender to(Object address, Optional<TlsFiles> tls, Duration patience) {
         HeartbeatSender heartbeats =
                 new HeartbeatSender(tls, patience, () -> false, Optional.empty());
-        heartbeats.answeredBy(address.toString(), BEAT);
+        heartbeats.answeredBy(address.toString(), ByteString.EMPTY, BEAT);
         return heartbeats;
     }
 
@@ -89,7 +89,7 @@ final class HeartbeatSenderTest {
                 HeartbeatSender heartbeats =
                         new HeartbeatSender(
                                 Optional.empty(), LONG, cutOff::get, Optional.empty())) {
-            heartbeats.answeredBy(peer.address().toString(), BEAT);
+            heartbeats.answeredBy(peer.address().toString(), ByteString.EMPTY, BEAT);
             assertTrue(heartbeats.send(BEAT).isPresent());
 
             cutOff.set(true);

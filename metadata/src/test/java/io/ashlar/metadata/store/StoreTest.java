@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.Chronicle;
 import io.ashlar.metadata.catalog.Cluster;
 import io.ashlar.metadata.catalog.Drawn;
@@ -19,11 +21,16 @@ import io.ashlar.metadata.codec.BatchCodec;
 import io.ashlar.metadata.codec.EventCodec;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
+import io.ashlar.metadata.model.Lease;
+import io.ashlar.metadata.model.VolumeLimits;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.MemoryTables;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -172,6 +179,38 @@ class StoreTest {
             tables.checkpoint(new Applied(1, i), directory.resolve("later"));
             assertEquals(2, format(directory.resolve("later")));
         }
+    }
+
+    /** An earlier version would drop the rule, and then acknowledge writes on a single copy. */
+    @Test
+    void aRuleForMirrorsRaisesTheFormatForGood(@TempDir Path directory) {
+        VolumePolicy plain = new VolumePolicy(3, 1);
+        List<VolumePolicy> policies =
+                List.of(
+                        plain.withMinCopies(2),
+                        new VolumePolicy(3, 1, new VolumeLimits(500, 0, Duration.ZERO)));
+        Path checkpoint = directory.resolve("checkpoint");
+        try (Store store = Store.open(directory.resolve("live"))) {
+            for (int i = 0; i < policies.size(); i++) {
+                VolumeRow row =
+                        new VolumeRow(
+                                new VolumeId(i + 1),
+                                "v" + i,
+                                1 << 20,
+                                1 << 20,
+                                List.of(new ExtentId(i + 1)),
+                                policies.get(i),
+                                Lease.NEVER);
+                store.apply(
+                        new Applied(1, i),
+                        tables -> {
+                            tables.volumes().put(row.id(), row);
+                            return row;
+                        });
+            }
+            store.checkpoint(checkpoint);
+        }
+        assertEquals(3, format(checkpoint));
     }
 
     private static long format(Path directory) {

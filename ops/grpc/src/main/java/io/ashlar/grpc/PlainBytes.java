@@ -24,9 +24,9 @@ enum PlainBytes implements MethodDescriptor.Marshaller<byte[]> {
         }
     }
 
-    static MethodDescriptor<byte[], byte[]> method(String name) {
+    static MethodDescriptor<byte[], byte[]> method(String name, MethodDescriptor.MethodType type) {
         return MethodDescriptor.newBuilder(INSTANCE, INSTANCE)
-                .setType(MethodDescriptor.MethodType.UNARY)
+                .setType(type)
                 .setFullMethodName(name)
                 .build();
     }

@@ -4,7 +4,9 @@ import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Rpc;
 import io.ashlar.common.rpc.Status;
 import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
@@ -16,8 +18,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
-/** A gRPC client for blocking unary calls over a Unix domain socket. */
+/** A gRPC client for blocking calls over a Unix domain socket. */
 final class UnixClient implements Rpc.Client {
 
     private final EventLoopGroup loop = GrpcCalls.loop();
@@ -40,16 +43,36 @@ final class UnixClient implements Rpc.Client {
 
     @Override
     public byte[] call(String method, byte[] request) {
-        CallOptions limit =
-                CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
+
         try {
             return ClientCalls.blockingUnaryCall(
-                    channel, PlainBytes.method(method), limit, request);
+                    channel, PlainBytes.method(method, MethodType.UNARY), limit(), request);
         } catch (StatusRuntimeException e) {
-            throw new CallFailure(
-                    Status.of(e.getStatus().getCode().value()),
-                    Optional.ofNullable(e.getStatus().getDescription()).orElse(method));
+            throw failure(method, e);
         }
+    }
+
+    @Override
+    public void stream(String method, byte[] request, Consumer<byte[]> responses) {
+        ClientCall<byte[], byte[]> call =
+                channel.newCall(PlainBytes.method(method, MethodType.SERVER_STREAMING), limit());
+        try {
+            ClientCalls.blockingServerStreamingCall(call, request).forEachRemaining(responses);
+        } catch (StatusRuntimeException e) {
+            throw failure(method, e);
+        } finally {
+            call.cancel("the caller has stopped reading", null); // no effect on a finished call
+        }
+    }
+
+    private CallOptions limit() {
+        return CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private static CallFailure failure(String method, StatusRuntimeException e) {
+        return new CallFailure(
+                Status.of(e.getStatus().getCode().value()),
+                Optional.ofNullable(e.getStatus().getDescription()).orElse(method));
     }
 
     @Override

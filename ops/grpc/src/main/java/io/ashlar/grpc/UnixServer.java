@@ -3,13 +3,17 @@ package io.ashlar.grpc;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Rpc;
+import io.grpc.Context;
 import io.grpc.HandlerRegistry;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Server;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
@@ -18,15 +22,20 @@ import java.nio.file.Path;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A gRPC server on a Unix domain socket. Each call runs on a virtual thread. */
+/**
+ * A gRPC server on a Unix domain socket. Each call runs on a platform thread, because calls block
+ * in native code, where virtual threads would occupy all carriers and stall every other call.
+ */
 final class UnixServer implements Rpc.Server {
 
     private static final Logger LOG = LoggerFactory.getLogger(UnixServer.class);
     private static final long SHUTDOWN_SECONDS = 5;
+    private static final long READY_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final EventLoopGroup loop;
     private final ExecutorService threads;
@@ -40,10 +49,13 @@ final class UnixServer implements Rpc.Server {
 
     static UnixServer start(Path socket, Rpc.Service service) throws IOException {
         EventLoopGroup loop = GrpcCalls.loop();
-        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+        ExecutorService threads =
+                Executors.newCachedThreadPool(
+                        Thread.ofPlatform().daemon().name("grpc-call-", 0).factory());
         Server server =
                 NettyServerBuilder.forAddress(new DomainSocketAddress(socket.toFile()))
                         .channelType(EpollServerDomainSocketChannel.class)
+                        .withChildOption(ChannelOption.SO_KEEPALIVE, null) // unset this TCP default
                         .bossEventLoopGroup(loop)
                         .workerEventLoopGroup(loop)
                         .executor(threads)
@@ -71,14 +83,18 @@ final class UnixServer implements Rpc.Server {
         @Override
         public ServerMethodDefinition<?, ?> lookupMethod(String name, @Nullable String authority) {
             return ServerMethodDefinition.create(
-                    PlainBytes.method(name),
-                    ServerCalls.asyncUnaryCall((request, answer) -> call(name, request, answer)));
+                    // On the wire, a unary call is a stream with one response.
+                    PlainBytes.method(name, MethodType.SERVER_STREAMING),
+                    ServerCalls.asyncServerStreamingCall(
+                            (request, answer) -> call(name, request, answer)));
         }
 
         private void call(String name, byte[] request, StreamObserver<byte[]> answer) {
-            byte[] response;
             try {
-                response = service.call(name, request);
+                service.stream(
+                        name,
+                        request,
+                        response -> send((ServerCallStreamObserver<byte[]>) answer, response));
             } catch (CallFailure e) {
                 answer.onError(status(e).asRuntimeException());
                 return;
@@ -87,8 +103,23 @@ final class UnixServer implements Rpc.Server {
                 answer.onError(Status.INTERNAL.withDescription(Reason.of(e)).asRuntimeException());
                 return;
             }
-            answer.onNext(response);
             answer.onCompleted();
+        }
+
+        /**
+         * Waits while the caller reads more slowly than the service writes, to bound the buffered
+         * responses.
+         */
+        private static void send(ServerCallStreamObserver<byte[]> answer, byte[] response) {
+            // The observer's callbacks cannot run before the handler returns, so this polls.
+            while (!answer.isReady() && !Context.current().isCancelled()) {
+                LockSupport.parkNanos(READY_POLL_NANOS);
+            }
+            if (Context.current().isCancelled()) {
+                throw new CallFailure(
+                        io.ashlar.common.rpc.Status.CANCELLED, "the caller has cancelled the call");
+            }
+            answer.onNext(response);
         }
 
         private static Status status(CallFailure failure) {

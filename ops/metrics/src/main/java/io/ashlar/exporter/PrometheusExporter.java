@@ -2,6 +2,7 @@ package io.ashlar.exporter;
 
 import io.ashlar.common.metrics.Export;
 import io.ashlar.common.metrics.Exporter;
+import io.ashlar.common.metrics.Readiness;
 import io.prometheus.jmx.JmxCollector;
 import io.prometheus.metrics.exporter.httpserver.HTTPServer;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
@@ -12,11 +13,12 @@ import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import javax.management.MalformedObjectNameException;
 
 /**
  * Serves {@code GET /metrics} by applying the rules of {@code exporter.yaml} to the process's
- * MBeans.
+ * MBeans, and the daemon's {@link Probes}.
  */
 public final class PrometheusExporter implements Exporter {
 
@@ -29,6 +31,13 @@ public final class PrometheusExporter implements Exporter {
 
     @Override
     public Export serve(InetSocketAddress address, Runnable fill) throws IOException {
+        return serve(address, fill, () -> true, Readiness.ALWAYS);
+    }
+
+    @Override
+    public Export serve(
+            InetSocketAddress address, Runnable fill, BooleanSupplier started, Readiness readiness)
+            throws IOException {
         PrometheusRegistry registry = new PrometheusRegistry();
         MultiCollector all =
                 () -> {
@@ -41,6 +50,8 @@ public final class PrometheusExporter implements Exporter {
                         .inetAddress(address.getAddress())
                         .port(address.getPort())
                         .registry(registry)
+                        .authenticator(new StartGate(started))
+                        .defaultHandler(new Probes(readiness))
                         .buildAndStart();
         return server::close;
     }

@@ -79,6 +79,12 @@ public final class BackupRestore {
                                 "volume '%s' exists: name another with --to, or add --overwrite to replace its content"
                                         .formatted(name)));
         checkFit(existing.get(), policy.key().isPresent());
+        if (policy.hasMirrorRules() && !policy.sameMirrorRules(existing.get().volume().policy())) {
+            throw new StorageException(
+                    ErrorCode.INVALID,
+                    "volume '%s' exists, and a restore does not change its device class, strict zones or minimum number of copies: use 'ashlar volume set'"
+                            .formatted(name));
+        }
         OverwriteGuard guard = new OverwriteGuard(cluster, name, warnings);
         Optional<SnapshotName> saved = guard.prepare("restore", options, () -> verify(name));
         try {

@@ -37,7 +37,9 @@ public final class KeyRewrap {
     }
 
     private VolumeRow encrypted(String name) {
-        VolumeRow row = Answers.volume(metadata.ask(new Query.ShowVolume(name))).volume();
+        VolumeRow row =
+                Answers.volume(metadata.ask(new Query.ShowVolume(name, /* retained= */ true)))
+                        .volume();
         if (row.policy().key().isEmpty()) {
             throw new StorageException(
                     ErrorCode.INVALID, "volume '%s' is not encrypted".formatted(name));
@@ -61,7 +63,7 @@ public final class KeyRewrap {
 
     /** Lists the volumes whose keys are not wrapped by the current master key. */
     private List<VolumeRow> withOldMasterKey() {
-        return Answers.volumePages(metadata).all(false).volumes().stream()
+        return Answers.volumePages(metadata).withRetained().all(false).volumes().stream()
                 .filter(row ->
                         row.policy()
                                 .key()

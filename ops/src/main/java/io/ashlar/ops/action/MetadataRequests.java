@@ -20,6 +20,11 @@ public interface MetadataRequests {
         return ask(new Query.ShowVolume(name), Answer.Volume.class).view();
     }
 
+    /** Reads a volume by name for its snapshots, which may have outlived it. */
+    default VolumeView volumeOrRetained(String name) {
+        return ask(new Query.ShowVolume(name, true), Answer.Volume.class).view();
+    }
+
     /** Sends all requests through one open client. */
     static MetadataRequests over(MetadataClient metadata) {
         return new MetadataRequests() {

@@ -58,6 +58,17 @@ public final class SnapshotDiff {
                 runs);
     }
 
+    /**
+     * Finds the snapshot that {@code later} is to be compared with.
+     *
+     * @throws StorageException {@code INVALID} unless it is of the same volume, and not newer
+     */
+    public static SnapshotRow base(SnapshotName name, SnapshotSource later) {
+        SnapshotRow row = earlier(name.toString(), later);
+        checkOrder(name.toString(), SnapshotMark.of(row), later);
+        return row;
+    }
+
     private SnapshotMark mark(String text) {
         return SnapshotMark.parse(text, cluster.clusterId())
                 .orElseThrow(() ->

@@ -31,12 +31,12 @@ public final class VolumeCreation {
     }
 
     /**
-     * Creates a volume that reads as zeros. A metadata group whose version predates encryption
-     * ignores the volume key and creates an unencrypted volume; this method then deletes that
-     * volume again.
+     * Creates a volume that reads as zeros. A metadata group of an earlier version ignores the
+     * volume key or the rules for the mirrors, and creates a volume without them; this method then
+     * deletes that volume again.
      *
      * @param extentBytes the extent size; 0 for the default
-     * @throws StorageException {@code WRONG_VERSION} if the group ignored the key
+     * @throws StorageException {@code WRONG_VERSION} if the group ignored a setting
      */
     public VolumeView create(String name, long sizeBytes, long extentBytes, VolumePolicy policy) {
         Command command =
@@ -48,7 +48,7 @@ public final class VolumeCreation {
                     ErrorCode.WRONG_VERSION,
                     "the metadata group runs a version without encrypted volumes: upgrade it");
         }
-        return created;
+        return checkRules(created, policy);
     }
 
     /**
@@ -66,6 +66,15 @@ public final class VolumeCreation {
                         name,
                         sizeBytes,
                         policy);
-        return metadata.submit(command, Answer.Volume.class).view();
+        return checkRules(metadata.submit(command, Answer.Volume.class).view(), policy);
+    }
+
+    private VolumeView checkRules(VolumeView created, VolumePolicy requested) {
+        if (!created.volume().policy().sameMirrorRules(requested)) {
+            metadata.submit(
+                    new Command.DeleteVolume(created.volume().name(), false), Answer.Done.class);
+            throw VolumePolicyChange.rulesIgnored();
+        }
+        return created;
     }
 }

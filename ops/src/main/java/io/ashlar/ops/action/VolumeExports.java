@@ -43,7 +43,7 @@ public final class VolumeExports {
     public SnapshotSource source(String name) {
         Optional<SnapshotName> snapshot = SnapshotName.of(name);
         String volume = snapshot.map(SnapshotName::volume).orElse(name);
-        VolumeView view = cluster.volume(volume);
+        VolumeView view = cluster.volumeOrRetained(volume);
         SnapshotRow row =
                 snapshot.map(wanted -> taken(view, wanted))
                         .or(() ->
@@ -92,7 +92,7 @@ public final class VolumeExports {
     private BulkExport export(VolumeView view, String name, Predicate<VolumeView> same) {
         List<ServerRow> servers =
                 cluster.ask(new Query.ListServers(), Answer.Servers.class).servers();
-        Query show = new Query.ShowVolume(view.volume().name());
+        Query show = new Query.ShowVolume(view.volume().name(), SnapshotName.of(name).isPresent());
         Runnable confirm =
                 () -> {
                     if (!same.test(

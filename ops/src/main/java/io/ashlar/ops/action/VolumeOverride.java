@@ -66,7 +66,8 @@ public final class VolumeOverride {
     }
 
     private VolumeView view() {
-        return Answers.expect(metadata.ask(new ShowVolume(volume)), Answer.Volume.class).view();
+        // The kept snapshots of a deleted volume are on its mirrors too.
+        return Answers.volume(metadata.ask(new ShowVolume(volume, /* retained= */ true)));
     }
 
     private ExtentRow extent(VolumeView view) {
@@ -76,8 +77,11 @@ public final class VolumeOverride {
                 .orElseThrow(() ->
                         new StorageException(
                                 ErrorCode.NOT_FOUND,
-                                "volume '%s' has no mirror %s; 'ashlar volume show' lists them"
-                                        .formatted(volume, chosen)));
+                                "volume '%s' has no mirror %s; 'ashlar volume show%s' lists them"
+                                        .formatted(
+                                                volume,
+                                                chosen,
+                                                view.volume().deleted() ? " --deleted" : "")));
     }
 
     private OverrideReport report(VolumeView view, ExtentRow extent, boolean done) {

@@ -1,5 +1,7 @@
 package io.ashlar.ops.action;
 
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
@@ -9,7 +11,7 @@ import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.report.VolumeReport;
 import java.util.function.UnaryOperator;
 
-/** Changes a volume's mirror counts or I/O limits, and waits until its coordinator applies them. */
+/** Changes a volume's policy, and waits until its coordinator applies them. */
 public final class VolumePolicyChange {
 
     private final MetadataClient metadata;
@@ -23,9 +25,23 @@ public final class VolumePolicyChange {
     /** Applies {@code change} to the current policy. A concurrent change makes it fail. */
     public VolumeReport run(UnaryOperator<VolumePolicy> change) {
         VolumeRow row = Answers.volume(metadata.ask(new Query.ShowVolume(volume))).volume();
-        Command command =
-                new Command.ConfigureVolume(row.id(), row.policy(), change.apply(row.policy()));
-        VolumeView changed = Answers.volume(metadata.submit(command));
+        VolumePolicy next = change.apply(row.policy());
+        VolumeView changed =
+                Answers.volume(
+                        metadata.submit(new Command.ConfigureVolume(row.id(), row.policy(), next)));
+        VolumePolicy stored = changed.volume().policy();
+        if (!stored.sameMirrorRules(next)) {
+            // An earlier version has applied only the settings that it knows, so undo those.
+            Answers.volume(
+                    metadata.submit(new Command.ConfigureVolume(row.id(), stored, row.policy())));
+            throw rulesIgnored();
+        }
         return VolumeReport.of(CoordinatorRefresh.await(metadata, changed));
+    }
+
+    static StorageException rulesIgnored() {
+        return new StorageException(
+                ErrorCode.WRONG_VERSION,
+                "the metadata group runs a version without device classes, strict zones and a minimum number of copies: upgrade it");
     }
 }

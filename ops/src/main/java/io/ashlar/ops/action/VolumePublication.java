@@ -5,7 +5,9 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.PublishedName;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Publications.Publication;
+import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.report.DoneReport;
 import java.time.Duration;
@@ -13,9 +15,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Grants and revokes a Kubernetes node's access to a volume. */
 public final class VolumePublication {
+
+    private static final Logger LOG = LoggerFactory.getLogger(VolumePublication.class);
 
     /**
      * How long to wait for the coordinator. A live coordinator reads its volumes' metadata every
@@ -38,7 +44,24 @@ public final class VolumePublication {
         Command command = new Command.PublishVolume(volume, node, readOnly, shared);
         VolumeView view = metadata.submit(command, Answer.Volume.class).view();
         Publication publication = view.volume().publications().of(node).orElseThrow();
+        if (readOnly) {
+            warnIfNotEnforced(node);
+        }
         return new PublishedName(volume, publication.number()).toString();
+    }
+
+    /** Does not refuse the publication, so that read-only pods can start during an upgrade. */
+    private void warnIfNotEnforced(String node) {
+        List<String> old =
+                metadata.ask(new Query.ListServers(true), Answer.Servers.class)
+                        .below(ServerReport.READ_ONLY_PUBLICATIONS);
+        if (!old.isEmpty()) {
+            LOG.warn(
+                    "volume '{}' is published read-only to {}, but only the node enforces that until these servers are upgraded: {}",
+                    volume,
+                    node,
+                    String.join(", ", old));
+        }
     }
 
     /**

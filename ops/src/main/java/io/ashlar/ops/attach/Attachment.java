@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +24,7 @@ public final class Attachment implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Attachment.class);
 
+    private static final int READ_ONLY = 1 << 1;
     private static final int CAN_MULTI_CONN = 1 << 8;
 
     private static final int O_EXCL = 0x80;
@@ -38,9 +40,15 @@ public final class Attachment implements AutoCloseable {
      *     connection, in whole seconds; at least 5 s
      * @param deadLimit the timeout after which requests fail if no server is reachable, in whole
      *     seconds
+     * @param readOnly whether the device is read-only even if the server accepts writes
      */
     public record Wish(
-            String volume, NbdDevice device, int links, Duration requestLimit, Duration deadLimit) {
+            String volume,
+            NbdDevice device,
+            int links,
+            Duration requestLimit,
+            Duration deadLimit,
+            boolean readOnly) {
 
         /**
          * The shortest allowed request timeout. A server drops an unreachable client within 4.5 s
@@ -67,6 +75,16 @@ public final class Attachment implements AutoCloseable {
             }
         }
 
+        /** A device that is writable if the server accepts writes. */
+        public Wish(
+                String volume,
+                NbdDevice device,
+                int links,
+                Duration requestLimit,
+                Duration deadLimit) {
+            this(volume, device, links, requestLimit, deadLimit, false);
+        }
+
         /**
          * The backend identifier that the driver stores. It includes the volume id, so it differs
          * for a volume that was recreated under the same name.
@@ -77,7 +95,11 @@ public final class Attachment implements AutoCloseable {
 
         private DeviceSettings settings(NbdHandshake.Export export) {
             return new DeviceSettings(
-                    identity(export), export.bytes(), export.flags(), requestLimit, deadLimit);
+                    identity(export),
+                    export.bytes(),
+                    export.flags() | (readOnly ? READ_ONLY : 0),
+                    requestLimit,
+                    deadLimit);
         }
     }
 
@@ -184,8 +206,13 @@ public final class Attachment implements AutoCloseable {
 
     /** Replaces failed connections until the device is detached. */
     public void keep() {
+        keep(() -> true);
+    }
+
+    /** Like {@link #keep()}, but also returns once {@code needed} is false. */
+    public void keep(BooleanSupplier needed) {
         boolean attached = true;
-        while (attached) {
+        while (attached && needed.getAsBoolean()) {
             attached =
                     switch (policy.next(System.nanoTime())) {
                         case ReconnectPolicy.Offer(HostPort server) -> offer(server);
@@ -280,15 +307,21 @@ public final class Attachment implements AutoCloseable {
             if (!driver.attached(device)) {
                 throw new StorageException(ErrorCode.NOT_FOUND, "nothing is attached to " + device);
             }
-            int opened = Libc.open(device.toString(), O_EXCL);
-            if (opened >= 0) {
-                Libc.close(opened);
-            } else if (opened == EBUSY && !evenInUse) {
+            if (!evenInUse && isInUse(device)) {
                 throw new StorageException(
                         ErrorCode.IN_USE, device + " is in use: unmount it first, or add --force");
             }
             driver.detach(device);
         }
+    }
+
+    /** May block while the device has unwritten data and no connection. */
+    private static boolean isInUse(NbdDevice device) {
+        int opened = Libc.open(device.toString(), O_EXCL);
+        if (opened >= 0) {
+            Libc.close(opened);
+        }
+        return opened == EBUSY;
     }
 
     /** Closes the netlink sockets. The device stays attached. */

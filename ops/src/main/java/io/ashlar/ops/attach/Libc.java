@@ -25,6 +25,7 @@ final class Libc {
 
     private static final int EINTR = 4;
     private static final short POLLIN = 1;
+    private static final int SHUT_RDWR = 2;
 
     private static final Linker LINKER = Linker.nativeLinker();
     private static final StructLayout STATE = Linker.Option.captureStateLayout();
@@ -59,6 +60,8 @@ final class Libc {
             function("poll", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT));
     private static final MethodHandle OPEN =
             function("open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT));
+    private static final MethodHandle SHUTDOWN =
+            function("shutdown", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT));
     private static final MethodHandle CLOSE =
             function("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
     private static final MethodHandle ERROR_TEXT =
@@ -172,6 +175,10 @@ final class Libc {
         return (int)
                 make((state, arena) ->
                         (int) OPEN.invokeExact(state, arena.allocateFrom(path), flags));
+    }
+
+    static void shutdown(int socket) {
+        make((state, _) -> (int) SHUTDOWN.invokeExact(state, socket, SHUT_RDWR));
     }
 
     static void close(int descriptor) {

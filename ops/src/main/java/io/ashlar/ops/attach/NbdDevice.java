@@ -1,11 +1,16 @@
 package io.ashlar.ops.attach;
 
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.Reason;
+import io.ashlar.common.error.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A device of the kernel's NBD driver.
@@ -27,6 +32,18 @@ public record NbdDevice(int index) {
             throw new IllegalArgumentException("'" + text + "' is not /dev/nbdN");
         }
         return new NbdDevice(Integer.parseInt(matcher.group(1)));
+    }
+
+    /** The devices that the driver has created, attached or not; none if it is not loaded. */
+    public static List<NbdDevice> all() {
+        try (Stream<Path> disks = Files.list(Path.of("/sys/block"))) {
+            return disks.map(disk -> disk.getFileName().toString())
+                    .filter(FORM.asMatchPredicate())
+                    .map(NbdDevice::parse)
+                    .toList();
+        } catch (IOException e) {
+            throw new StorageException(ErrorCode.IO, "cannot list /sys/block: " + Reason.of(e), e);
+        }
     }
 
     /** The backend identifier given when the device was attached; empty if nothing is attached. */

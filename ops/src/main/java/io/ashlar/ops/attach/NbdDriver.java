@@ -64,6 +64,16 @@ final class NbdDriver implements AutoCloseable {
     static NbdDriver open() {
         Netlink requests = Netlink.open();
         Netlink notifications = Netlink.open();
+        try {
+            return open(requests, notifications);
+        } catch (StorageException e) {
+            requests.close();
+            notifications.close();
+            throw e;
+        }
+    }
+
+    private static NbdDriver open(Netlink requests, Netlink notifications) {
         Netlink.Outcome found =
                 requests.request(
                         CONTROL_FAMILY, GET_FAMILY, Attributes.none().with(FAMILY_NAME, "nbd"));

@@ -21,7 +21,8 @@ final class Netlink implements AutoCloseable {
     /** The receive buffer overflowed, so messages were lost. */
     private static final int ENOBUFS = -105;
 
-    private static final int MESSAGE_BYTES = 64 << 10;
+    /** The most that the kernel puts into one reply or notification (NLMSG_GOODSIZE). */
+    private static final int MESSAGE_BYTES = 8 << 10;
 
     private final int socket;
     private int sequence;

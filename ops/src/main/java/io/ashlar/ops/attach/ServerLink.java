@@ -16,6 +16,11 @@ final class ServerLink implements AutoCloseable {
     /** The timeout for opening a volume, which may have to wait for a takeover. */
     static final Duration TAKEOVER_TIMEOUT = Duration.ofSeconds(20);
 
+    /**
+     * The time after which a server has dropped a client that it cannot reach, and its requests.
+     */
+    static final Duration FAILOVER_DELAY = Duration.ofSeconds(5);
+
     private final HostPort server;
     private final TcpSocket socket;
     private final NbdHandshake.Export export;

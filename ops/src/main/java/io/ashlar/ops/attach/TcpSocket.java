@@ -10,8 +10,8 @@ import java.time.Duration;
 
 /**
  * A TCP connection whose file descriptor can be handed to the kernel. It sets TCP_NODELAY, and its
- * keepalives detect a dead remote machine within ten seconds. Failures are {@code UNAVAILABLE}. Not
- * thread-safe.
+ * keepalives detect a dead remote machine within ten seconds. Failures are {@code UNAVAILABLE}. One
+ * thread may send while another receives.
  */
 final class TcpSocket implements Wire, AutoCloseable {
 
@@ -29,6 +29,7 @@ final class TcpSocket implements Wire, AutoCloseable {
     private static final int TCP_KEEPIDLE = 4;
     private static final int TCP_KEEPINTVL = 5;
     private static final int TCP_KEEPCNT = 6;
+    private static final int TCP_USER_TIMEOUT = 18;
 
     private static final int TIMEVAL_BYTES = 16;
     private static final int SOCKADDR_IN6_BYTES = 28;
@@ -118,12 +119,31 @@ final class TcpSocket implements Wire, AutoCloseable {
     public byte[] receive(int count) {
         ByteBuffer all = ByteBuffer.allocate(count);
         while (all.hasRemaining()) {
-            if (check(Libc.receive(descriptor, all, 0)) == 0) {
-                throw new StorageException(
-                        ErrorCode.UNAVAILABLE, "the server closed the connection");
-            }
+            receiveSome(all);
         }
         return all.array();
+    }
+
+    /** Receives at least one byte. */
+    void receiveSome(ByteBuffer into) {
+        if (check(Libc.receive(descriptor, into, 0)) == 0) {
+            throw new StorageException(ErrorCode.UNAVAILABLE, "the server closed the connection");
+        }
+    }
+
+    /** Waits until bytes have arrived or the connection has ended. Returns false on timeout. */
+    boolean awaitReadable(Duration limit) {
+        return check(Libc.pollReadable(descriptor, (int) limit.toMillis())) > 0;
+    }
+
+    /** Makes the connection fail if sent data stays unacknowledged for this long. */
+    void setUserTimeout(Duration limit) {
+        set(IPPROTO_TCP, TCP_USER_TIMEOUT, (int) limit.toMillis());
+    }
+
+    /** Ends the connection, which wakes a thread that is blocked on it. */
+    void shutdown() {
+        Libc.shutdown(descriptor);
     }
 
     private void set(int level, int name, int value) {

@@ -113,15 +113,26 @@ public final class SnapshotSource {
         joined.end();
     }
 
+    /** Reports, in order, the allocated ranges from a block-aligned offset on. */
+    public void allocated(long from, Consumer<Changed> use) {
+        data(from, snapshot.sizeBytes(), use);
+    }
+
     /** Reports, in order, the ranges that have changed since an earlier snapshot. */
     public void changes(SnapshotMark since, Consumer<Changed> use) {
+        changesFrom(0, since, use);
+    }
+
+    private void changesFrom(long from, SnapshotMark since, Consumer<Changed> use) {
         Joined joined = new Joined(use);
         long extentBytes = view.volume().extentBytes();
         int extents = snapshot.cuts().size();
-        for (int first = 0; first < extents; first += SnapshotMark.MOST_NAMED) {
+        for (int first = (int) (from / extentBytes);
+                first < extents;
+                first += SnapshotMark.MOST_NAMED) {
             SnapshotMark part = since.part(first, SnapshotMark.MOST_NAMED);
             survey(
-                    first * extentBytes,
+                    Math.max(from, first * extentBytes),
                     Math.min(snapshot.sizeBytes(), (first + SnapshotMark.MOST_NAMED) * extentBytes),
                     SINCE + part,
                     (at, run) -> {
@@ -140,15 +151,21 @@ public final class SnapshotSource {
      * while the snapshot was being taken.
      */
     public void changes(SnapshotMark since, long earlierBytes, Consumer<Changed> use) {
+        changes(since, earlierBytes, 0, use);
+    }
+
+    /** Like {@link #changes(SnapshotMark, long, Consumer)}, from a block-aligned offset on. */
+    public void changes(SnapshotMark since, long earlierBytes, long from, Consumer<Changed> use) {
         Deque<Changed> beyond = new ArrayDeque<>();
         // Extents that the mark does not name count as changed anyway.
         long marked = (since.first() + since.places().size()) * view.volume().extentBytes();
         long end = Math.min(snapshot.sizeBytes(), marked);
         if (earlierBytes < end) {
-            data(earlierBytes - earlierBytes % Blocks.SIZE, end, beyond::add);
+            data(Math.max(from, earlierBytes - earlierBytes % Blocks.SIZE), end, beyond::add);
         }
         Joined joined = new Joined(use);
-        changes(
+        changesFrom(
+                from,
                 since,
                 run -> {
                     takeBelow(run.offset(), beyond, joined::add);

@@ -1,6 +1,7 @@
 package io.ashlar.ops.cli;
 
 import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.config.DnsCache;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.config.TlsFiles;
@@ -10,6 +11,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.dataplane.server.ServerConfig.OneDevice;
 import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.raft.PeerAddress;
 import io.ashlar.metadata.raft.RaftMetadataClient;
 import io.ashlar.ops.action.SnapshotSchedules;
@@ -74,6 +76,7 @@ public final class Ashlar {
 
     /** Runs one command and exits with its exit code. */
     public static void main(String[] args) {
+        DnsCache.configure();
         Preloading.begin();
         // Ratis' gRPC uses java.util.logging. Route that to SLF4J instead of the terminal.
         SLF4JBridgeHandler.removeHandlersForRootLogger();
@@ -182,6 +185,7 @@ public final class Ashlar {
         ashlar.registerConverter(ByteSize.class, strictly(ByteSize::parse))
                 .registerConverter(HostPort.class, strictly(HostPort::parse))
                 .registerConverter(NbdDevice.class, strictly(NbdDevice::parse))
+                .registerConverter(DeviceClass.class, strictly(DeviceClass::new))
                 .registerConverter(OneDevice.class, strictly(DeviceOption::parse))
                 .registerConverter(Period.class, strictly(Period::parse))
                 .registerConverter(LocalTime.class, strictly(SnapshotSchedules::time))

@@ -180,6 +180,7 @@ final class BackupCommands {
                             description =
                                     "The number of mirrors of a new volume (default: ${DEFAULT-VALUE}).")
                     int mirrors,
+            @Mixin MirrorRuleOptions rules,
             @Option(
                             names = "--master-key",
                             paramLabel = "FILE",
@@ -191,7 +192,7 @@ final class BackupCommands {
             throw usage("restore", "--to-file cannot be combined with --to or --master-key");
         }
         VolumePolicy policy =
-                PolicyOptions.mirrors(mirrors).withKey(VolumeCreation.newKey(masterKey));
+                rules.of(PolicyOptions.mirrors(mirrors)).withKey(VolumeCreation.newKey(masterKey));
         Optional<SnapshotName> name = SnapshotName.of(target);
         run(
                 store,

@@ -4,6 +4,7 @@ import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.rpc.Rpc;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.csi.CsiCluster;
 import io.ashlar.ops.csi.Driver;
@@ -13,6 +14,7 @@ import io.ashlar.ops.daemon.Daemon;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -96,6 +98,14 @@ final class CsiCommand implements Runnable {
     private Path stateDirectory = Path.of("");
 
     @Option(
+            names = "--cgroup-root",
+            paramLabel = "DIR",
+            description =
+                    "The host's /sys/fs/cgroup. '--attach fuse' moves its storage daemons to the "
+                            + "group 'ashlar-fuse' there, so that they outlive this container.")
+    private Optional<Path> cgroupRoot = Optional.empty();
+
+    @Option(
             names = "--ready-file",
             paramLabel = "FILE",
             description = "A file to write once the driver accepts calls.")
@@ -106,7 +116,7 @@ final class CsiCommand implements Runnable {
             paramLabel = "FILE",
             description =
                     "The master key file, for storage classes with 'encrypted: "
-                            + "\"true\"'. Its first key wraps the keys of new volumes.")
+                            + "\"true\"'. It is read for each new volume, whose key its first key wraps.")
     private Optional<Path> masterKey = Optional.empty();
 
     CsiCommand(Session session) {
@@ -127,15 +137,14 @@ final class CsiCommand implements Runnable {
                         .findFirst()
                         .orElseThrow(() -> invalid("this installation has no gRPC"));
         Driver.NodeOptions options =
-                new Driver.NodeOptions(node.orElse(""), zone, way, maxVolumes, stateDirectory);
-        MasterKeys keys = masterKey.map(MasterKeys::open).orElse(MasterKeys.NONE);
-        session.withClient(metadata -> {
-            Driver driver =
-                    Driver.start(
-                            rpc, socket, new CsiCluster(metadata), keys, mode, topology, options);
+                new Driver.NodeOptions(
+                        node.orElse(""), zone, way, maxVolumes, stateDirectory, cgroupRoot);
+        Supplier<MasterKeys> keys = () -> masterKey.map(MasterKeys::open).orElse(MasterKeys.NONE);
+        try (MetadataClient metadata = session.lazyClient()) {
+            CsiCluster cluster = new CsiCluster(metadata, session::tls);
+            Driver driver = Driver.start(rpc, socket, cluster, keys, mode, topology, options);
             Daemon.serve("CSI driver at " + socket, readyFile, driver);
-            return driver;
-        });
+        }
     }
 
     private Path socket() {

@@ -14,10 +14,15 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.RemoveDevice;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Query.ListServers;
+import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
+import io.ashlar.ops.action.DeviceClassChange;
+import io.ashlar.ops.action.DeviceNames;
+import io.ashlar.ops.action.MetadataRequests;
+import io.ashlar.ops.action.MirrorMoves;
 import io.ashlar.ops.cli.image.DeviceReports;
 import io.ashlar.ops.cli.image.MirrorExport;
 import io.ashlar.ops.cli.session.Session;
@@ -36,14 +41,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code ashlar device}: inspection and recovery of devices. All subcommands except {@code remove}
- * run on the machine that has the device.
+ * {@code ashlar device}: inspection and recovery of devices. All subcommands except {@code drain},
+ * {@code undrain} and {@code remove} run on the machine that has the device.
  */
 @Command(
         name = "device",
         description =
                 "Inspects, verifies and exports offline devices, and replaces, "
-                        + "adopts or removes devices.")
+                        + "adopts, drains or removes devices.")
 final class DeviceCommands {
 
     private final Session session;
@@ -64,24 +69,64 @@ final class DeviceCommands {
             @Parameters(paramLabel = "DEVICE") String device) {
         ServerId owner = new ServerId(server);
         List<DeviceRow> named =
-                session.ask(new ListServers(), Answer.Servers.class).devices().stream()
-                        .filter(row -> row.server().equals(owner))
-                        .filter(row ->
-                                row.path().equals(device) || row.id().toString().equals(device))
-                        .toList();
+                DeviceNames.resolve(
+                        session.ask(new ListServers(), Answer.Servers.class),
+                        server,
+                        Optional.of(device));
         // Prefer a failed device, because its replacement has the same path.
         List<DeviceRow> failed =
                 named.stream().filter(row -> row.state() == DeviceState.FAILED).toList();
         List<DeviceRow> removed = failed.isEmpty() ? named : failed;
-        if (removed.isEmpty()) {
-            throw new StorageException(
-                    ErrorCode.NOT_FOUND,
-                    "server '%s' has no device '%s': 'ashlar server list' shows them"
-                            .formatted(server, device));
-        }
         removed.forEach(
                 row -> session.submit(new RemoveDevice(owner, row.id()), Answer.Done.class));
         session.print(new DoneReport("removed", device));
+    }
+
+    @Command(
+            name = "set-class",
+            description = {
+                "Changes the class of a device. Mirrors that need its previous class move to other devices.",
+                "DEVICE is its directory or id, as shown by 'server list'."
+            })
+    void setClass(
+            @Parameters(paramLabel = "SERVER") String server,
+            @Parameters(paramLabel = "DEVICE") String device,
+            @Parameters(paramLabel = "CLASS") DeviceClass deviceClass) {
+        new DeviceClassChange(session).run(new ServerId(server), device, deviceClass);
+        session.print(new DoneReport("classified", device));
+    }
+
+    @Command(
+            name = "drain",
+            description = {
+                "Moves all of a device's mirrors to other devices. 'balance' shows how many remain.",
+                "DEVICE is its directory or id, as shown by 'server list'."
+            })
+    void drain(
+            @Parameters(paramLabel = "SERVER") String server,
+            @Parameters(paramLabel = "DEVICE") String device,
+            @Option(names = "--wait", description = "Waits until the device is empty.")
+                    boolean wait) {
+        DoneReport report =
+                session.withClient(metadata -> {
+                    MirrorMoves moves = new MirrorMoves(MetadataRequests.over(metadata));
+                    DeviceId id = moves.drain(server, device, true);
+                    if (wait) {
+                        moves.awaitDrained(id);
+                    }
+                    return new DoneReport(wait ? "drained" : "draining", device);
+                });
+        session.print(report);
+    }
+
+    @Command(
+            name = "undrain",
+            description = "Stops draining a device, and cancels the unfinished moves.")
+    void undrain(
+            @Parameters(paramLabel = "SERVER") String server,
+            @Parameters(paramLabel = "DEVICE") String device) {
+        new MirrorMoves(session).drain(server, device, false);
+        session.print(new DoneReport("undrained", device));
     }
 
     @Command(

@@ -98,7 +98,8 @@ final class ExplainCommand implements Callable<Integer> {
     /** Explains the volume, server or device with this name, searched in that order. */
     private static ExplainReport explainSubject(
             MetadataClient metadata, ClusterTables cluster, String name) {
-        if (metadata.ask(new Query.ShowVolume(name)) instanceof Answer.Volume(VolumeView view)) {
+        if (metadata.ask(new Query.ShowVolume(name, /* retained= */ true))
+                instanceof Answer.Volume(VolumeView view)) {
             return new ExplainReport(List.of(VolumeDiagnosis.of(view, cluster)), 0);
         }
         ServerId server =
@@ -130,7 +131,7 @@ final class ExplainCommand implements Callable<Integer> {
     }
 
     private static List<VolumeRow> rows(MetadataClient metadata) {
-        return Answers.volumePages(metadata).all(false).volumes();
+        return Answers.volumePages(metadata).withRetained().all(false).volumes();
     }
 
     /**

@@ -57,6 +57,13 @@ final class MetadataCommand implements Runnable {
     private Optional<PeerList> peers = Optional.empty();
 
     @Option(
+            names = "--listen",
+            paramLabel = "HOST:PORT",
+            description =
+                    "The address to listen on, such as 0.0.0.0:PORT in a container whose IP address changes (default: this peer's address in --peers).")
+    private Optional<HostPort> listen = Optional.empty();
+
+    @Option(
             names = "--dir",
             paramLabel = "DIR",
             description =
@@ -67,7 +74,8 @@ final class MetadataCommand implements Runnable {
     @Option(
             names = "--metrics",
             paramLabel = "HOST:PORT",
-            description = "The address on which to serve Prometheus metrics (default: none).")
+            description =
+                    "The address on which to serve Prometheus metrics, and the probes /livez and /readyz (default: none).")
     private Optional<HostPort> metrics = Optional.empty();
 
     @Option(
@@ -86,12 +94,14 @@ final class MetadataCommand implements Runnable {
         PeerConfig config = config();
         HangupSignal.reads(config.tls().stream().toList());
         Scraped endpoint = new Scraped(metrics);
-        MetadataProcess process = MetadataProcess.start(config);
+        MetadataProcess process =
+                endpoint.start("opening its log", () -> MetadataProcess.start(config));
         endpoint.serve(
                 "metadata peer " + config.id() + " on " + process.address(),
                 readyFile,
                 process,
-                process::exportMetrics);
+                process::exportMetrics,
+                process.readiness());
     }
 
     private PeerConfig config() {
@@ -99,7 +109,8 @@ final class MetadataCommand implements Runnable {
                         id.orElseThrow(() -> missing("--id ID")),
                         peers.orElseThrow(() -> missing("--peers ID@HOST:PORT,...")),
                         directory.orElseThrow(() -> missing("--dir DIR")))
-                .withTls(session.tls());
+                .withTls(session.tls())
+                .withListen(listen);
     }
 
     private static PeerConfig config(String id, PeerList peers, Path directory) {

@@ -8,9 +8,10 @@ import io.ashlar.metadata.model.VolumePolicy;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options for a volume's mirror counts and I/O limits. */
+/** The options for a volume's mirror counts, placement rules and I/O limits. */
 final class PolicyOptions {
 
     @Option(
@@ -27,6 +28,8 @@ final class PolicyOptions {
             description =
                     "A slow mirror is not dropped if that would leave fewer than this many in-sync mirrors (default: 1 for a new volume).")
     private Optional<Integer> minInSync = Optional.empty();
+
+    @Mixin private MirrorRuleOptions rules = new MirrorRuleOptions();
 
     @Option(
             names = "--iops",
@@ -55,15 +58,19 @@ final class PolicyOptions {
     /** Returns {@code current} with the given options applied. */
     VolumePolicy of(VolumePolicy current) {
         VolumeLimits limits = current.limits();
-        return checked(() ->
-                new VolumePolicy(
-                        mirrors.orElse(current.mirrors()),
-                        minInSync.orElse(current.minInSync()),
-                        new VolumeLimits(
-                                iops.orElse(limits.iops()),
-                                bandwidth.map(ByteSize::bytes).orElse(limits.bytesPerSecond()),
-                                burst.map(Duration::ofSeconds).orElse(limits.burst())),
-                        current.key()));
+        VolumePolicy changed =
+                checked(() ->
+                        new VolumePolicy(
+                                mirrors.orElse(current.mirrors()),
+                                minInSync.orElse(current.minInSync()),
+                                new VolumeLimits(
+                                        iops.orElse(limits.iops()),
+                                        bandwidth
+                                                .map(ByteSize::bytes)
+                                                .orElse(limits.bytesPerSecond()),
+                                        burst.map(Duration::ofSeconds).orElse(limits.burst())),
+                                current.key()));
+        return rules.of(changed, current);
     }
 
     /** Returns the default policy with {@code count} mirrors. */
@@ -71,15 +78,12 @@ final class PolicyOptions {
         return checked(() -> new VolumePolicy(count, 1));
     }
 
-    /**
-     * Returns {@code from} with {@code count} mirrors, and a lower in-sync minimum if necessary.
-     */
+    /** Returns {@code from} with {@code count} mirrors, and lower minimums if necessary. */
     static VolumePolicy mirrors(int count, VolumePolicy from) {
-        int minInSync = Math.min(count, from.minInSync());
-        return checked(() -> new VolumePolicy(count, minInSync, from.limits(), from.key()));
+        return checked(() -> from.withMirrors(count));
     }
 
-    private static VolumePolicy checked(Supplier<VolumePolicy> policy) {
+    static VolumePolicy checked(Supplier<VolumePolicy> policy) {
         try {
             return policy.get();
         } catch (IllegalArgumentException | ArithmeticException e) {

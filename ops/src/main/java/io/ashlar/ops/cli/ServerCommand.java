@@ -28,6 +28,7 @@ import io.ashlar.ops.daemon.ServerProcess;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.ServersReport;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +41,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "server",
         addMethodSubcommands = false,
-        description = "Runs a storage server. The subcommands list, drain and remove servers.")
+        description =
+                "Runs a storage server. The subcommands list, maintain, drain and remove servers.")
 final class ServerCommand implements Runnable {
 
     private final Session session;
@@ -67,6 +69,13 @@ final class ServerCommand implements Runnable {
                     "A directory that stores volume data, with an optional capacity. "
                             + "Repeatable.")
     private List<OneDevice> devices = new ArrayList<>();
+
+    @Option(
+            names = "--device-class",
+            paramLabel = "[DIR=]CLASS",
+            description =
+                    "The class of one device, or of all others. Repeatable (default: nvme, ssd or hdd if the disk's type can be detected).")
+    private List<String> deviceClasses = new ArrayList<>();
 
     @Option(
             names = "--zone",
@@ -105,6 +114,13 @@ final class ServerCommand implements Runnable {
             paramLabel = "HOST:PORT",
             description = "The address that clients connect to, if it differs from --nbd.")
     private Optional<HostPort> advertiseNbd = Optional.empty();
+
+    @Option(
+            names = "--peer-tls-name",
+            paramLabel = "NAME",
+            description =
+                    "The DNS name that other servers' certificates must have, for servers whose IP addresses change (default: the address that each advertises).")
+    private Optional<String> peerTlsName = Optional.empty();
 
     @Option(
             names = "--nbd-also",
@@ -196,9 +212,18 @@ final class ServerCommand implements Runnable {
     private OnOff inlineIo = OnOff.ON;
 
     @Option(
+            names = "--lease-follow-delay",
+            paramLabel = "SECONDS",
+            description =
+                    "Hands a volume's lease to another server when all its clients have "
+                            + "been attached through that server for this long; 0 disables it (default: 30).")
+    private long leaseFollowDelay = ServerConfig.DEFAULT_LEASE_FOLLOW_DELAY.toSeconds();
+
+    @Option(
             names = "--metrics",
             paramLabel = "HOST:PORT",
-            description = "The address on which to serve Prometheus metrics (default: none).")
+            description =
+                    "The address on which to serve Prometheus metrics, and the probes /livez and /readyz (default: none).")
     private Optional<HostPort> metrics = Optional.empty();
 
     @Option(
@@ -217,13 +242,17 @@ final class ServerCommand implements Runnable {
         ServerConfig config = config();
         HangupSignal.reads(config.security().reloadables());
         Scraped endpoint = new Scraped(metrics);
-        ServerProcess process = ServerProcess.start(config, session.namedGroup());
+        ServerProcess process =
+                endpoint.start(
+                        "not registered with the metadata group yet",
+                        () -> ServerProcess.start(config, session.namedGroup()));
         var _ = process.replaced().thenRun(() -> System.exit(1));
         endpoint.serve(
                 "server " + name + " on nbd://" + process.nbd(),
                 readyFile,
                 process,
-                process::exportMetrics);
+                process::exportMetrics,
+                process.readiness());
     }
 
     private ServerConfig config() {
@@ -236,9 +265,11 @@ final class ServerCommand implements Runnable {
                     new ServerId(name),
                     zone,
                     home,
-                    devices.isEmpty()
-                            ? List.of(DeviceOption.parse(home.resolve("device").toString()))
-                            : devices,
+                    DeviceOption.withClasses(
+                            devices.isEmpty()
+                                    ? List.of(DeviceOption.parse(home.resolve("device").toString()))
+                                    : devices,
+                            deviceClasses),
                     session.namedGroup().stream()
                             .map(HostPort::toString)
                             .collect(Collectors.joining(",")),
@@ -254,7 +285,8 @@ final class ServerCommand implements Runnable {
                     mapMemory.bytes(),
                     new ServerConfig.Advertised(advertisePeer, advertiseNbd),
                     directWrites == OnOff.ON,
-                    inlineIo == OnOff.ON);
+                    inlineIo == OnOff.ON,
+                    Duration.ofSeconds(leaseFollowDelay));
         } catch (IllegalArgumentException e) {
             throw new StorageException(ErrorCode.INVALID, String.valueOf(e.getMessage()), e);
         }
@@ -266,7 +298,8 @@ final class ServerCommand implements Runnable {
                 tls,
                 nbdTls.orElse(tls.isPresent() ? TlsMode.REQUIRED : TlsMode.OFF),
                 nbdAccess.<AccessRules>map(AccessFile::open).orElse(AccessRules.OPEN),
-                masterKeys.map(MasterKeys::open).orElse(MasterKeys.NONE));
+                masterKeys.map(MasterKeys::open).orElse(MasterKeys.NONE),
+                peerTlsName);
     }
 
     /**

@@ -5,9 +5,11 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.Configure;
+import io.ashlar.metadata.api.Command.SwitchBalancer;
 import io.ashlar.metadata.api.Query.ShowStatus;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.explain.BalanceSummary;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.StatusReport;
 import java.time.Duration;
@@ -42,6 +44,13 @@ final class SettingsCommand implements Runnable {
                             + "are rebuilt elsewhere (default: 600 in a new cluster).")
     private Optional<Long> repairAfter = Optional.empty();
 
+    @Option(
+            names = "--balancer",
+            paramLabel = "on|off",
+            description =
+                    "Whether mirrors are moved automatically to even out devices, and to correct zones and classes (default: on in a new cluster).")
+    private Optional<OnOff> balancer = Optional.empty();
+
     SettingsCommand(Session session) {
         this.session = session;
     }
@@ -49,11 +58,17 @@ final class SettingsCommand implements Runnable {
     @Override
     public void run() {
         Answer.Status now = session.ask(new ShowStatus(), Answer.Status.class);
-        if (copyBudget.isEmpty() && repairAfter.isEmpty()) {
-            session.print(StatusReport.of(now));
+        if (copyBudget.isEmpty() && repairAfter.isEmpty() && balancer.isEmpty()) {
+            session.print(StatusReport.of(now).with(session.withClient(BalanceSummary::ask)));
             return;
         }
-        session.submit(new Configure(changed(now.settings())), Answer.Done.class);
+        ClusterSettings next = changed(now.settings());
+        // The switch comes first, because it is refused during an upgrade.
+        balancer.ifPresent(
+                value -> session.submit(new SwitchBalancer(value == OnOff.ON), Answer.Done.class));
+        if (!next.equals(now.settings())) {
+            session.submit(new Configure(next), Answer.Done.class);
+        }
         session.print(new DoneReport("changed", "settings"));
     }
 

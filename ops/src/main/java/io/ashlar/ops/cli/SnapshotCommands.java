@@ -16,6 +16,7 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.action.DeletedSnapshots;
 import io.ashlar.ops.action.SnapshotCreation;
 import io.ashlar.ops.action.SnapshotDiff;
 import io.ashlar.ops.action.SnapshotRevert;
@@ -28,6 +29,7 @@ import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cli.session.Warnings;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.MarkReport;
+import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.SnapshotsReport;
 import io.ashlar.ops.report.VolumeReport;
 import java.io.PrintWriter;
@@ -38,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -87,13 +90,23 @@ final class SnapshotCommands {
     }
 
     @Command(name = "list", description = "Lists the snapshots of a volume, or all.")
-    void list(@Parameters(arity = "0..1", paramLabel = "VOLUME") Optional<String> volume) {
-        session.print(session.withClient(metadata -> report(metadata, volume)));
+    void list(
+            @Parameters(arity = "0..1", paramLabel = "VOLUME") Optional<String> volume,
+            @Option(
+                            names = "--deleted",
+                            description =
+                                    "Lists instead the deleted snapshots that are kept for clones, with those clones.")
+                    boolean deleted) {
+        session.print(
+                session.<Report>withClient(metadata ->
+                        deleted
+                                ? DeletedSnapshots.list(metadata, volume)
+                                : report(metadata, volume)));
     }
 
     private static SnapshotsReport report(MetadataClient metadata, Optional<String> volume) {
         if (volume.isPresent()) {
-            Answer shown = metadata.ask(new ShowVolume(volume.get()));
+            Answer shown = metadata.ask(new ShowVolume(volume.get(), /* retained= */ true));
             return SnapshotsReport.of(
                     Answers.expect(shown, Answer.Volume.class).view(), Instant.now());
         }
@@ -101,7 +114,8 @@ final class SnapshotCommands {
                 new SnapshotPages(query ->
                         Answers.expect(metadata.ask(query), Answer.Snapshots.class))
                         .all();
-        Map<VolumeId, String> names = Answers.volumePages(metadata).all(false).names();
+        Map<VolumeId, String> names =
+                Answers.volumePages(metadata).withRetained().all(false).names();
         return SnapshotsReport.of(names, all, Instant.now());
     }
 
@@ -201,7 +215,8 @@ final class SnapshotCommands {
                             description =
                                     "The number of copies, each on a different server (default: as many"
                                             + " as the parent volume has).")
-                    Optional<Integer> mirrors) {
+                    Optional<Integer> mirrors,
+            @Mixin MirrorRuleOptions rules) {
         VolumePolicy policy = session.volume(of.volume()).volume().policy();
         VolumeView clone =
                 new VolumeCreation(session)
@@ -209,7 +224,9 @@ final class SnapshotCommands {
                                 of,
                                 name,
                                 size.map(ByteSize::bytes).orElse(0L),
-                                PolicyOptions.mirrors(mirrors.orElse(policy.mirrors()), policy));
+                                rules.of(
+                                        PolicyOptions.mirrors(
+                                                mirrors.orElse(policy.mirrors()), policy)));
         session.print(VolumeReport.of(clone));
     }
 
@@ -276,8 +293,8 @@ final class SnapshotCommands {
     @Command(
             name = "delete",
             description =
-                    "Deletes a snapshot, and frees its space in the background. It asks"
-                            + " for confirmation on a terminal.")
+                    "Deletes a snapshot, and frees its space in the background once no"
+                            + " clone needs it. It asks for confirmation on a terminal.")
     void delete(
             @Parameters(paramLabel = "VOLUME@NAME") SnapshotName name,
             @Option(names = "--yes", description = "Does not ask for confirmation.") boolean yes) {

@@ -6,10 +6,12 @@ import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.metadata.raft.PeerSurvey;
 import io.ashlar.ops.action.Answers;
 import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.explain.BalanceSummary;
 import io.ashlar.ops.report.PeerReport;
 import io.ashlar.ops.report.StatusReport;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 
@@ -31,12 +33,17 @@ final class StatusCommand implements Runnable {
     @Override
     public void run() {
         PeerSurvey survey = session.survey();
-        Answer.Status status =
+        record State(Answer.Status status, Optional<Answer.Balance> balance) {}
+        State state =
                 session.withClient(
                         survey,
                         metadata ->
-                                Answers.expect(
-                                        metadata.ask(new ShowStatus()), Answer.Status.class));
+                                new State(
+                                        Answers.expect(
+                                                metadata.ask(new ShowStatus()),
+                                                Answer.Status.class),
+                                        BalanceSummary.ask(metadata)));
+        Answer.Status status = state.status();
         var _ =
                 survey.over()
                         .completeOnTimeout(false, PEER_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
@@ -44,7 +51,9 @@ final class StatusCommand implements Runnable {
         List<PeerState> peers = survey.peers();
         session.print(
                 StatusReport.of(
-                        status, peers.stream().map(peer -> report(peer, status.peers())).toList()));
+                                status,
+                                peers.stream().map(peer -> report(peer, status.peers())).toList())
+                        .with(state.balance()));
     }
 
     /**

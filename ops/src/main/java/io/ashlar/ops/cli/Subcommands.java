@@ -51,7 +51,13 @@ final class Subcommands {
         all.put("bench", () -> new BenchCommand(session, err));
         all.put("attach", () -> new AttachCommand(session));
         all.put("detach", () -> new DetachCommand(session));
-        all.put("server", () -> daemon(new ServerCommand(session), arguments));
+        all.put(
+                "server",
+                () ->
+                        daemon(
+                                new ServerCommand(session),
+                                arguments,
+                                new MaintenanceCommands(session)));
         all.put("status", () -> new StatusCommand(session));
         all.put("explain", () -> new ExplainCommand(session));
         all.put("doctor", () -> new DoctorCommand(session));
@@ -60,6 +66,8 @@ final class Subcommands {
         all.put("console", () -> new ConsoleCommand(session));
         all.put("csi", () -> new CsiCommand(session));
         all.put("device", () -> new DeviceCommands(session));
+        all.put("mirror", () -> new MirrorCommands(session));
+        all.put("balance", () -> new BalanceCommand(session));
         all.put("settings", () -> new SettingsCommand(session));
         all.put("metadata", () -> daemon(new MetadataCommand(session), arguments));
         all.put("runner", () -> new RunnerCommand(session));
@@ -82,13 +90,14 @@ final class Subcommands {
      * Builds a daemon's command. If the daemon itself will run, its subcommands are omitted to save
      * start-up time.
      */
-    private static CommandLine daemon(Object command, String[] arguments) {
+    private static CommandLine daemon(Object command, String[] arguments, Object... groups) {
         CommandLine daemon = new CommandLine(command);
         boolean runs =
                 firstWord(arguments).equals(Optional.of(daemon.getCommandName()))
                         && onlyValuesFrom(firstWordAt(arguments) + 1, arguments);
         if (!runs) {
             daemon.getCommandSpec().addMethodSubcommands();
+            List.of(groups).forEach(daemon::addSubcommand);
         }
         return daemon;
     }

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
@@ -127,9 +128,11 @@ final class TrainCommand implements Runnable {
     }
 
     private static void use(PlainClient... clients) {
+        byte[] data = new byte[BLOCK];
+        Arrays.fill(data, (byte) 1); // zeros would not train the data path
         for (PlainClient client : clients) {
             for (int block = 0; block < BLOCKS; block++) {
-                client.write((long) block * BLOCK, new byte[BLOCK]);
+                client.write((long) block * BLOCK, data);
                 client.read((long) block * BLOCK, BLOCK);
             }
             client.flush();

@@ -20,11 +20,13 @@ import io.ashlar.metadata.model.VolumeState;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.Answers;
 import io.ashlar.ops.action.ClientReconnect;
+import io.ashlar.ops.action.DeletedSnapshots;
 import io.ashlar.ops.action.KeyRewrap;
 import io.ashlar.ops.action.MetadataRequests;
 import io.ashlar.ops.action.OverwriteGuard;
 import io.ashlar.ops.action.VolumeCreation;
 import io.ashlar.ops.action.VolumeDeletion;
+import io.ashlar.ops.action.VolumeFlatten;
 import io.ashlar.ops.action.VolumeGrowth;
 import io.ashlar.ops.action.VolumeHandover;
 import io.ashlar.ops.action.VolumeOverride;
@@ -38,6 +40,7 @@ import io.ashlar.ops.cli.session.Terminal;
 import io.ashlar.ops.cli.session.Warnings;
 import io.ashlar.ops.csi.Driver;
 import io.ashlar.ops.report.DoneReport;
+import io.ashlar.ops.report.FlattenReport;
 import io.ashlar.ops.report.JsonPages;
 import io.ashlar.ops.report.OverrideReport;
 import io.ashlar.ops.report.RekeyReport;
@@ -45,6 +48,7 @@ import io.ashlar.ops.report.VolumeReport;
 import io.ashlar.ops.report.VolumesReport;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -139,7 +143,21 @@ final class VolumeCommands {
                             defaultValue = "",
                             paramLabel = "NAME",
                             description = "Lists only volumes whose names sort after this one.")
-                    String after) {
+                    String after,
+            @Option(
+                            names = "--deleted",
+                            description =
+                                    "Lists instead the deleted volumes that still take space, because their snapshots were kept or have clones.")
+                    boolean deleted) {
+        if (deleted) {
+            if (!prefix.isEmpty() || state.isPresent() || limit.isPresent() || !after.isEmpty()) {
+                throw new StorageException(
+                        ErrorCode.INVALID,
+                        "--deleted cannot be combined with --prefix, --state, --limit or --after");
+            }
+            session.print(watch, () -> session.withClient(DeletedSnapshots::volumes));
+            return;
+        }
         if (limit.isPresent() && limit.get() < 1) {
             throw new StorageException(ErrorCode.INVALID, "--limit must be at least 1");
         }
@@ -186,11 +204,17 @@ final class VolumeCommands {
     @Command(
             name = "show",
             description = "Shows a volume's extents and mirrors, and which mirrors are in sync.")
-    void show(@Parameters(paramLabel = "NAME") String name) {
+    void show(
+            @Parameters(paramLabel = "NAME") String name,
+            @Option(
+                            names = "--deleted",
+                            description = "Also finds a deleted volume whose snapshots were kept.")
+                    boolean deleted) {
         session.print(
                 session.withClient(metadata -> {
-                    VolumeView view = Answers.volume(metadata.ask(new ShowVolume(name)));
-                    VolumeReport report = VolumeReport.of(view).withBackups(metadata);
+                    VolumeView view = Answers.volume(metadata.ask(new ShowVolume(name, deleted)));
+                    VolumeReport report =
+                            VolumeReport.of(view).withBackups(metadata).withEnforcement(metadata);
                     return view.volume()
                             .origin()
                             .map(origin -> report.ofClone(name(metadata, origin)))
@@ -232,15 +256,48 @@ final class VolumeCommands {
     @Command(
             name = "set",
             description = {
-                "Changes a volume's number of mirrors or its I/O limits without "
+                "Changes a volume's number of mirrors, placement rules or I/O limits without "
                         + "disrupting its clients.",
-                "Settings that are not given stay unchanged. Mirrors are added or "
+                "Settings that are not given stay unchanged. Mirrors are added, moved or "
                         + "removed in the background."
             })
     void set(@Parameters(paramLabel = "NAME") String name, @Mixin PolicyOptions policy) {
         session.print(
                 session.withClient(
                         metadata -> new VolumePolicyChange(metadata, name).run(policy::of)));
+    }
+
+    @Command(
+            name = "flatten",
+            description = {
+                "Makes a clone independent by copying the blocks that it shares "
+                        + "with its parent snapshot.",
+                "Clients are not disrupted. The copy continues if this command is " + "interrupted."
+            })
+    void flatten(
+            @Parameters(paramLabel = "NAME") String name,
+            @Option(names = "--no-wait", description = "Starts the copy and returns.")
+                    boolean noWait,
+            @Option(
+                            names = "--timeout",
+                            paramLabel = "SECONDS",
+                            description = "How long to wait for the copy (default: no limit).")
+                    Optional<Long> timeout) {
+        if (timeout.isPresent() && (noWait || timeout.get() < 0)) {
+            throw new StorageException(
+                    ErrorCode.INVALID, "--timeout must not be negative or used with --no-wait");
+        }
+        VolumeView view =
+                session.withClient(metadata -> {
+                    VolumeFlatten flatten =
+                            new VolumeFlatten(MetadataRequests.over(metadata), name);
+                    return noWait
+                            ? flatten.start()
+                            : flatten.run(
+                                    timeout.map(Duration::ofSeconds),
+                                    CopyProgress.of(session, progress));
+                });
+        session.print(FlattenReport.of(view));
     }
 
     @Command(
@@ -371,7 +428,7 @@ final class VolumeCommands {
                             names = "--to",
                             paramLabel = "SERVER",
                             description =
-                                    "The new coordinator (default: the server with the most mirrors of "
+                                    "The new coordinator (default: a server with a mirror of "
                                             + "the volume).")
                     Optional<String> to) {
         session.print(
@@ -436,15 +493,23 @@ final class VolumeCommands {
                                             + " snapshots is not deleted.")
                     boolean snapshots,
             @Option(
+                            names = "--keep-snapshots",
+                            description =
+                                    "Keeps the volume's snapshots, which can still be read and cloned. Its name stays reserved until the last of them is deleted.")
+                    boolean keepSnapshots,
+            @Option(
                             names = "--yes",
                             description =
                                     "Does not ask for confirmation. The prompt appears only in an "
                                             + "interactive shell, never in a script.")
                     boolean yes) {
         if (!yes && session.format() == OutputFormat.TEXT && Terminal.isInteractive()) {
-            Terminal.confirm("Delete volume '" + name + "' and all its data?");
+            Terminal.confirm(
+                    "Delete volume '"
+                            + name
+                            + (keepSnapshots ? "', except its snapshots?" : "' and all its data?"));
         }
-        DeleteVolume command = new DeleteVolume(name, force, snapshots);
+        DeleteVolume command = new DeleteVolume(name, force, snapshots, keepSnapshots);
         session.withClient(metadata -> new VolumeDeletion(metadata).run(command));
         session.print(new DoneReport("deleted", name));
     }

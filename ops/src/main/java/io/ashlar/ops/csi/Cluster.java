@@ -4,11 +4,14 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
+import io.ashlar.common.rpc.CallFailure;
+import io.ashlar.common.rpc.Status;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.SnapshotPages;
 import io.ashlar.metadata.api.VolumePages;
+import io.ashlar.ops.action.ClusterAccess;
 import java.util.List;
 
 /**
@@ -33,6 +36,11 @@ public interface Cluster {
     /** Submits a command to the metadata group. */
     <A extends Answer> A submit(Command command, Class<A> expected);
 
+    /** Returns the access that the operations in {@code io.ashlar.ops.action} need. */
+    default ClusterAccess access() {
+        throw new CallFailure(Status.UNIMPLEMENTED, "this call is not supported by the cluster");
+    }
+
     /** Grows a volume to the given size in bytes. */
     void grow(String volume, long bytes);
 
@@ -50,7 +58,9 @@ public interface Cluster {
         }
     }
 
-    /** Deletes a volume; fails with {@code IN_USE} if a client is attached. */
+    /**
+     * Deletes a volume, but not its snapshots; fails with {@code IN_USE} if a client is attached.
+     */
     void delete(String volume);
 
     /**
@@ -60,6 +70,14 @@ public interface Cluster {
     void awaitServed(String volume, String export);
 
     /**
+     * Like {@link #awaitServed(String, String)}, but asks the servers in the order that suits this
+     * node.
+     */
+    default void awaitServed(String volume, String export, String node) {
+        awaitServed(volume, export);
+    }
+
+    /**
      * Waits until the volume's coordinator has learned which nodes the volume is published to, or
      * until there is no coordinator.
      */
@@ -67,4 +85,12 @@ public interface Cluster {
 
     /** The NBD addresses for a volume, in order of preference. */
     List<HostPort> servers(String volume);
+
+    /**
+     * The NBD addresses for a volume, in order of preference for this machine, which is the given
+     * node.
+     */
+    default List<HostPort> servers(String volume, String node) {
+        return servers(volume);
+    }
 }

@@ -2,12 +2,15 @@ package io.ashlar.ops.csi;
 
 import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
+import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.CoordinatorChoice;
 import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.action.MetadataRequests;
 import io.ashlar.ops.action.SnapshotCreation;
 import io.ashlar.ops.action.VolumeDeletion;
@@ -15,8 +18,12 @@ import io.ashlar.ops.action.VolumeGrowth;
 import io.ashlar.ops.action.VolumePublication;
 import io.ashlar.ops.attach.Addresses;
 import io.ashlar.ops.attach.Attachment;
+import io.ashlar.ops.attach.ClientMachine;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Implements the CSI driver's {@link Cluster} with a metadata client and the shared operations in
@@ -26,12 +33,29 @@ import java.util.List;
 public final class CsiCluster implements Cluster {
 
     /** About as long as the timeout of the Kubernetes sidecar that makes the call. */
-    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(20);
+    static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(20);
 
     private final MetadataClient metadata;
+    private final Supplier<Optional<TlsFiles>> tls;
 
-    public CsiCluster(MetadataClient metadata) {
+    public CsiCluster(MetadataClient metadata, Supplier<Optional<TlsFiles>> tls) {
         this.metadata = metadata;
+        this.tls = tls;
+    }
+
+    @Override
+    public ClusterAccess access() {
+        return new ClusterAccess() {
+            @Override
+            public <R> R withClient(Function<MetadataClient, R> work) {
+                return work.apply(metadata);
+            }
+
+            @Override
+            public Optional<TlsFiles> tls() {
+                return tls.get();
+            }
+        };
     }
 
     @Override
@@ -56,12 +80,24 @@ public final class CsiCluster implements Cluster {
 
     @Override
     public void delete(String volume) {
-        new VolumeDeletion(metadata).run(new Command.DeleteVolume(volume, false));
+        new VolumeDeletion(metadata)
+                .run(
+                        new Command.DeleteVolume(
+                                volume,
+                                /* force= */ false,
+                                /* snapshots= */ false,
+                                /* keepSnapshots= */ true));
     }
 
     @Override
     public void awaitServed(String volume, String export) {
         Attachment.awaitServed(servers(volume), export);
+    }
+
+    @Override
+    public void awaitServed(String volume, String export, String node) {
+        // The handshake gives the lease to a server, so choose the one that the node will use.
+        Attachment.awaitServed(addresses(volume, ClientMachine.named(node)), export);
     }
 
     @Override
@@ -71,8 +107,18 @@ public final class CsiCluster implements Cluster {
 
     @Override
     public List<HostPort> servers(String volume) {
+        return addresses(volume, ClientMachine.local());
+    }
+
+    @Override
+    public List<HostPort> servers(String volume, String node) {
+        return addresses(volume, new ClientMachine(node, ClientMachine.local().addresses()));
+    }
+
+    private List<HostPort> addresses(String volume, ClientMachine client) {
         return Addresses.of(
-                ask(new Query.ShowVolume(volume), Answer.Volume.class).view(),
-                ask(new Query.ListServers(), Answer.Servers.class).servers());
+                CoordinatorChoice.of(ask(new Query.ShowVolume(volume), Answer.Volume.class).view()),
+                ask(new Query.ListServers(), Answer.Servers.class).servers(),
+                client::runs);
     }
 }

@@ -16,12 +16,13 @@ final class DeviceMonitor {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeviceMonitor.class);
 
-    private static final Duration FIRST_RETRY = Duration.ofSeconds(5);
-    private static final Duration LONGEST_RETRY = Duration.ofSeconds(20);
+    private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
+    private static final Duration LONGEST_RETRY = Duration.ofSeconds(10);
 
     private final NbdDevice device;
     private final BooleanSupplier needed;
     private final Supplier<Attachment> takeOver;
+    private volatile boolean stopped;
 
     /**
      * Creates a monitor for a device that this process or an earlier one has attached.
@@ -39,9 +40,14 @@ final class DeviceMonitor {
     void start(Attachment attached) {
         start(() -> {
             try (attached) {
-                attached.keep();
+                attached.keep(() -> !stopped);
             }
         });
+    }
+
+    /** Ends the thread, which would otherwise go on to monitor the next volume on its device. */
+    void stop() {
+        stopped = true;
     }
 
     /** Takes over and monitors an attachment that an earlier process made. */
@@ -57,7 +63,7 @@ final class DeviceMonitor {
                     if (failed(first)) {
                         retry(
                                 () -> failed(this::keep),
-                                needed,
+                                () -> !stopped && needed.getAsBoolean(),
                                 new Backoff(FIRST_RETRY, LONGEST_RETRY));
                     }
                 });
@@ -66,7 +72,7 @@ final class DeviceMonitor {
     private void keep() {
         try (Attachment attached = takeOver.get()) {
             if (attached.takenOver()) {
-                attached.keep();
+                attached.keep(() -> !stopped);
             } else { // the device was detached just before, so undo the new attachment
                 Attachment.end(device, true);
             }

@@ -1,22 +1,37 @@
 package io.ashlar.ops.csi;
 
+import io.ashlar.metadata.model.VolumeRow;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Attaches volumes to this machine as block devices. Implementations keep no state in memory, so a
- * new process finds the devices that an earlier one attached. Callers make one call per volume at a
- * time. Failures are {@code StorageException}s.
+ * Attaches volumes to this machine as block devices. Devices outlive the process, and a new process
+ * takes over the devices that an earlier one attached. Callers make one call per volume at a time.
+ * Failures are {@code StorageException}s.
  */
 interface Disks extends AutoCloseable {
+
+    /** How long requests wait for a server, or for the node plugin to restart, before they fail. */
+    Duration OUTAGE_TIMEOUT = Duration.ofMinutes(5);
 
     /**
      * An attached volume.
      *
      * @param device the path of its block device
      * @param export the NBD export name under which it was attached
+     * @param volumeId the id that the volume had then; empty if its server sent none
      */
-    record Disk(Path device, String export) {}
+    record Disk(Path device, String export, Optional<Long> volumeId) {
+
+        /**
+         * Whether this disk belongs to the given volume. A volume that is deleted and created again
+         * has the same export names, but another id.
+         */
+        boolean isOf(VolumeRow volume) {
+            return volumeId.map(id -> id == volume.id().value()).orElse(true);
+        }
+    }
 
     /** Attaches a volume that is not attached yet, and returns its device. */
     Path attach(String volume, String export, boolean readOnly);

@@ -1,12 +1,16 @@
 package io.ashlar.ops.csi;
 
+import io.ashlar.common.config.HostPort;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.rpc.Rpc;
 import io.ashlar.ops.csi.message.IdentityCalls.Nothing;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
-/** The CSI driver: serves the Identity, Controller and Node services on a Unix socket. */
+/** The CSI driver: serves its gRPC services on a Unix socket. */
 public final class Driver implements AutoCloseable {
 
     /** Which services the driver provides. */
@@ -38,9 +42,22 @@ public final class Driver implements AutoCloseable {
      * @param way the method of attaching volumes
      * @param mostVolumes the maximum number of attached volumes; 0 for no limit
      * @param notes the directory that records which volumes are attached through FUSE
+     * @param cgroupRoot the host's cgroup file system, to which FUSE daemons are moved
      */
     public record NodeOptions(
-            String name, Optional<String> zone, Way way, long mostVolumes, Path notes) {}
+            String name,
+            Optional<String> zone,
+            Way way,
+            long mostVolumes,
+            Path notes,
+            Optional<Path> cgroupRoot) {
+
+        /** Creates options without a cgroup root. */
+        public NodeOptions(
+                String name, Optional<String> zone, Way way, long mostVolumes, Path notes) {
+            this(name, zone, way, mostVolumes, notes, Optional.empty());
+        }
+    }
 
     private final Rpc.Server server;
     private final Optional<Disks> disks;
@@ -69,14 +86,32 @@ public final class Driver implements AutoCloseable {
             Mode mode,
             boolean topology,
             NodeOptions options) {
+        return start(rpc, socket, cluster, () -> keys, mode, topology, options);
+    }
+
+    /**
+     * Like the other {@code start}, but asks for the master keys whenever it creates an encrypted
+     * volume.
+     */
+    public static Driver start(
+            Rpc rpc,
+            Path socket,
+            Cluster cluster,
+            Supplier<MasterKeys> keys,
+            Mode mode,
+            boolean topology,
+            NodeOptions options) {
         Zones zones = new Zones(cluster, topology);
         Methods methods = new Methods();
-        new Identity(cluster, mode != Mode.NODE, zones).addTo(methods);
+        new Identity(mode != Mode.NODE, zones).addTo(methods);
         if (mode != Mode.NODE) {
             OperationLocks locks = new OperationLocks();
             new Volumes(cluster, zones, keys, locks).addTo(methods);
             new Publishing(cluster, locks).addTo(methods);
-            new Snapshots(cluster, locks).addTo(methods);
+            Snapshots snapshots = new Snapshots(cluster, locks);
+            snapshots.addTo(methods);
+            new GroupSnapshots(cluster, snapshots, locks).addTo(methods);
+            new SnapshotMetadata(cluster).addTo(methods);
             new Listing(cluster).addTo(methods);
             methods.add(
                     "Controller/ControllerGetCapabilities",
@@ -85,14 +120,17 @@ public final class Driver implements AutoCloseable {
         }
         Optional<Disks> disks = Optional.empty();
         if (mode != Mode.CONTROLLER) {
+            Function<String, List<HostPort>> servers =
+                    volume -> cluster.servers(volume, options.name());
             disks =
                     Optional.of(
                             switch (options.way()) {
-                                case KERNEL -> new KernelDisks(cluster::servers);
+                                case KERNEL -> new KernelDisks(servers);
                                 case FUSE ->
                                         new FuseDisks(
                                                 options.notes(),
-                                                volume -> cluster.servers(volume).getFirst());
+                                                options.cgroupRoot().map(Cgroups::new),
+                                                servers);
                             });
             Node.Description description =
                     new Node.Description(

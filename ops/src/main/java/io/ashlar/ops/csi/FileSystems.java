@@ -45,7 +45,7 @@ final class FileSystems {
         if (!BlankCheck.isBlank(device)) {
             throw new StorageException(
                     ErrorCode.IN_USE,
-                    "the volume contains data but no known file system; refusing to format it");
+                    "the volume contains data but no known file system; refusing to format it. If it is new and its first formatting was interrupted, create the claim again");
         }
         if (type.equals(XFS)) {
             new Tool("mkfs.xfs", "xfsprogs").run("-q", "-K", device.toString());

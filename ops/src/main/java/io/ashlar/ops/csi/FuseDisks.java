@@ -2,21 +2,20 @@ package io.ashlar.ops.csi;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.FileTree;
+import io.ashlar.metadata.raft.storage.Disk;
+import io.ashlar.ops.attach.Relay;
 import io.ashlar.ops.tool.Tool;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -24,30 +23,56 @@ import java.util.function.Supplier;
 /**
  * Attaches volumes on machines without the kernel's NBD driver. qemu-storage-daemon exports the
  * volume as a FUSE file, and a loop device turns that file into a block device. Each attached
- * volume has a state directory with its export name, device and process id.
+ * volume has a state directory with its export name, volume id, device and process id.
+ *
+ * <p>The daemon connects to a {@link Relay} in this process, which chooses the server. Daemons
+ * outlive this process, and their requests wait until the next process has started its relays.
  */
 final class FuseDisks implements Disks {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-    /** How long qemu waits for its server to restart at the same address. */
-    private static final int RECONNECT_SECONDS = 60;
-
     private static final Tool DAEMON = new Tool("qemu-storage-daemon", "qemu-system-common");
-    private static final Tool LOSETUP = new Tool("losetup", "mount");
 
     private final Path directory;
-    private final Function<String, HostPort> server;
+    private final Optional<Cgroups> cgroups;
+    private final Function<String, List<HostPort>> servers;
+    private final Map<String, Relay> relays = new ConcurrentHashMap<>();
 
     /**
-     * Keeps the state of attached volumes under {@code directory}.
+     * Takes over the volumes whose state is under {@code directory}.
      *
-     * @param server gives the server to attach a volume to
+     * @param cgroups where to move the daemons; if empty, they stay in this process's group
+     * @param servers gives the servers of a volume in order of preference
      */
-    FuseDisks(Path directory, Function<String, HostPort> server) {
+    FuseDisks(Path directory, Optional<Cgroups> cgroups, Function<String, List<HostPort>> servers) {
         this.directory = directory;
-        this.server = server;
+        this.cgroups = cgroups;
+        this.servers = servers;
+        if (Files.isDirectory(directory)) {
+            try (DirectoryStream<Path> all = Files.newDirectoryStream(directory)) {
+                for (Path stateDir : all) {
+                    read(stateDir, "export").ifPresent(export -> takeOver(stateDir, export));
+                }
+            } catch (IOException e) {
+                throw FileSystems.failure(directory, e);
+            }
+        }
+    }
+
+    private void takeOver(Path stateDir, String export) {
+        String volume = stateDir.getFileName().toString();
+        Relay.Target target = new Relay.Target(export, volumeId(stateDir));
+        relays.put(volume, Relay.takeOver(socket(stateDir), target, () -> servers.apply(volume)));
+    }
+
+    private static Optional<Long> volumeId(Path stateDir) {
+        return read(stateDir, "id").map(Long::valueOf);
+    }
+
+    private static Path socket(Path stateDir) {
+        return stateDir.resolve("nbd");
     }
 
     /** The state directory of a volume. The name is untrusted and must not escape the parent. */
@@ -66,14 +91,25 @@ final class FuseDisks implements Disks {
     public Path attach(String volume, String export, boolean readOnly) {
         Path stateDir = of(volume);
         detach(volume); // clean up after an earlier attempt
-        HostPort address = server.apply(volume);
+        Relay.Target target = Relay.Target.find(servers.apply(volume), export);
         try {
             Files.createDirectories(stateDir);
             Files.createFile(file(stateDir));
         } catch (IOException e) {
             throw FileSystems.failure(stateDir, e);
         }
+        relays.put(volume, Relay.start(socket(stateDir), target, () -> servers.apply(volume)));
+        target.volumeId().ifPresent(id -> write(stateDir, "id", id.toString()));
         write(stateDir, "export", export);
+        startDaemon(stateDir, export, readOnly);
+        long pid = Long.parseLong(read(stateDir, "pid").orElseThrow());
+        cgroups.ifPresent(host -> host.adopt(pid));
+        Path device = LoopDevices.create(file(stateDir), readOnly);
+        write(stateDir, "device", device.toString());
+        return device;
+    }
+
+    private static void startDaemon(Path stateDir, String export, boolean readOnly) {
         DAEMON.run(
                 "--daemonize",
                 "--pidfile",
@@ -83,25 +119,16 @@ final class FuseDisks implements Disks {
                 "--monitor",
                 "chardev=monitor",
                 "--blockdev",
-                ("driver=nbd,node-name=disk,export=%s,server.type=inet,server.host=%s,"
-                                + "server.port=%d,server.keep-alive=on,reconnect-delay=%d,"
-                                + "discard=unmap,read-only=%s")
+                ("driver=nbd,node-name=disk,export=%s,server.type=unix,server.path=%s,"
+                                + "reconnect-delay=%d,discard=unmap,read-only=%s")
                         .formatted(
                                 export,
-                                address.host(),
-                                address.port(),
-                                RECONNECT_SECONDS,
+                                socket(stateDir),
+                                OUTAGE_TIMEOUT.toSeconds(),
                                 readOnly ? "on" : "off"),
                 "--export",
                 "fuse,id=disk,node-name=disk,allow-other=off,mountpoint=%s,writable=%s"
                         .formatted(file(stateDir), readOnly ? "off" : "on"));
-        List<String> loop = new ArrayList<>(List.of("--find", "--show", file(stateDir).toString()));
-        if (readOnly) {
-            loop.addFirst("--read-only");
-        }
-        String device = LOSETUP.run(loop.toArray(String[]::new)).strip();
-        write(stateDir, "device", device);
-        return Path.of(device);
     }
 
     private static void write(Path stateDir, String what, String text) {
@@ -126,22 +153,26 @@ final class FuseDisks implements Disks {
     public Optional<Disk> find(String volume) {
         Path stateDir = of(volume);
         return loop(stateDir)
-                .map(device -> new Disk(device, read(stateDir, "export").orElseThrow()));
+                .map(device ->
+                        new Disk(
+                                device,
+                                read(stateDir, "export").orElseThrow(),
+                                volumeId(stateDir)));
     }
 
     /**
-     * The volume's loop device, if it still exists. After the daemon has exited, losetup shows
+     * The volume's loop device, if it still exists. After the daemon has exited, the kernel shows
      * {@code /} as the backing file.
      */
     private static Optional<Path> loop(Path stateDir) {
         return read(stateDir, "device")
+                .map(Path::of)
                 .filter(device ->
-                        LOSETUP.run("--noheadings", "--raw", "--output", "NAME,BACK-FILE", "--list")
-                                .lines()
-                                .anyMatch(line ->
-                                        line.equals(device + " /")
-                                                || line.startsWith(device + " " + file(stateDir))))
-                .map(Path::of);
+                        LoopDevices.backingFile(device)
+                                .filter(file ->
+                                        file.equals("/")
+                                                || file.startsWith(file(stateDir).toString()))
+                                .isPresent());
     }
 
     @Override
@@ -152,7 +183,8 @@ final class FuseDisks implements Disks {
         }
         Optional<Path> loop = loop(stateDir);
         stopDaemon(stateDir);
-        loop.ifPresent(device -> LOSETUP.run("--detach", device.toString()));
+        Optional.ofNullable(relays.remove(volume)).ifPresent(Relay::close);
+        loop.ifPresent(LoopDevices::remove);
         if (MountTable.read().at(file(stateDir)).isPresent()) {
             FileSystems.unmountLazily(file(stateDir)); // the daemon was killed and left its mount
         }
@@ -165,28 +197,28 @@ final class FuseDisks implements Disks {
 
     /** Stops the daemon. This comes first in a detach, so that blocked requests fail. */
     private static void stopDaemon(Path stateDir) {
-        Optional<ProcessHandle> daemon =
-                read(stateDir, "pid")
-                        .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)))
-                        .filter(process -> isDaemonOf(process, stateDir));
-        if (daemon.isEmpty()) {
+        read(stateDir, "pid")
+                .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)))
+                .ifPresent(process -> stop(process, stateDir));
+    }
+
+    private static void stop(ProcessHandle process, Path stateDir) {
+        if (!isDaemonOf(process, stateDir)) {
             return;
         }
-        daemon.get().destroy();
-        try {
-            daemon.get().onExit().get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException e) {
-            daemon.get().destroyForcibly();
-            daemon.get().onExit().join(); // it was blocked waiting for a server
-        } catch (ExecutionException e) {
-            throw new StorageException(ErrorCode.IO, stateDir + ": " + Reason.of(e), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        process.destroy();
+        long begun = System.nanoTime();
+        while (isDaemonOf(process, stateDir)) {
+            if (System.nanoTime() - begun > TIMEOUT.toNanos()) {
+                process.destroyForcibly(); // it is blocked waiting for a server
+            }
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
     }
 
     /**
-     * Whether a process is this volume's daemon. The check guards against reuse of the process id.
+     * Whether a process is this volume's daemon. False for a zombie, and for another process that
+     * has reused the id.
      */
     private static boolean isDaemonOf(ProcessHandle process, Path stateDir) {
         try {
@@ -224,7 +256,7 @@ final class FuseDisks implements Disks {
                         size(file(stateDir)) < bytes
                                 ? Optional.of("the size has not changed yet")
                                 : Optional.empty());
-        LOSETUP.run("--set-capacity", device.toString());
+        LoopDevices.grow(device);
     }
 
     /** Retries until the attempt returns no error message, for up to 10 seconds. */
@@ -250,6 +282,6 @@ final class FuseDisks implements Disks {
 
     @Override
     public void close() {
-        // The daemons keep running.
+        relays.values().forEach(Relay::close); // the daemons keep running
     }
 }

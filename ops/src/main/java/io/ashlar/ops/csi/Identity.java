@@ -1,9 +1,6 @@
 package io.ashlar.ops.csi;
 
 import io.ashlar.common.config.Version;
-import io.ashlar.common.error.StorageException;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.ops.csi.message.IdentityCalls.Expansion;
 import io.ashlar.ops.csi.message.IdentityCalls.Flag;
 import io.ashlar.ops.csi.message.IdentityCalls.Nothing;
@@ -25,16 +22,16 @@ final class Identity {
 
     private static final int CONTROLLER = 1;
     private static final int TOPOLOGY = 2;
+    private static final int GROUP_CONTROLLER = 3;
+    private static final int SNAPSHOT_METADATA = 4;
     private static final int ONLINE = 1;
 
-    private final Cluster cluster;
     private final boolean controller;
     private final Zones zones;
 
-    Identity(Cluster cluster, boolean controller, Zones zones) {
-        this.zones = zones;
-        this.cluster = cluster;
+    Identity(boolean controller, Zones zones) {
         this.controller = controller;
+        this.zones = zones;
     }
 
     void addTo(Methods methods) {
@@ -51,6 +48,8 @@ final class Identity {
         List<PluginCapability> all = new ArrayList<>();
         if (controller) {
             all.add(service(CONTROLLER));
+            all.add(service(GROUP_CONTROLLER));
+            all.add(service(SNAPSHOT_METADATA));
         }
         if (zones.enabled()) {
             all.add(service(TOPOLOGY));
@@ -64,19 +63,10 @@ final class Identity {
     }
 
     /**
-     * Reports "not ready" rather than an error while the metadata group is unreachable, because
-     * restarting the driver would not help.
+     * Reports "ready" even while the metadata group is unreachable. The sidecars send no calls
+     * until then, so a claim would wait without an event that names the cause.
      */
-    private Ready ready() {
-        return new Ready(Optional.of(new Flag(answers())));
-    }
-
-    private boolean answers() {
-        try {
-            cluster.ask(new Query.ShowStatus(), Answer.Status.class);
-            return true;
-        } catch (StorageException e) {
-            return false;
-        }
+    private static Ready ready() {
+        return new Ready(Optional.of(new Flag(true)));
     }
 }

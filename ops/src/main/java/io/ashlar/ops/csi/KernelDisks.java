@@ -4,6 +4,7 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.PublishedName;
+import io.ashlar.metadata.raft.storage.Disk;
 import io.ashlar.ops.attach.Attachment;
 import io.ashlar.ops.attach.NbdDevice;
 import io.ashlar.ops.tool.Tool;
@@ -11,12 +12,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -26,43 +29,54 @@ import java.util.stream.Stream;
 final class KernelDisks implements Disks {
 
     /** The backend identifier that the kernel stores for a device: export name and volume id. */
-    private static final Pattern IDENTITY = Pattern.compile("ashlar:(.+:\\d+):\\d+");
+    private static final Pattern IDENTITY = Pattern.compile("ashlar:(.+:\\d+):(\\d+)");
 
     private static final int MAX_DEVICES = 1024;
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration DEAD_CONNECTION_TIMEOUT = Duration.ofMinutes(5);
-    private static final Duration RESIZE_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration RESIZE_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final Function<String, List<HostPort>> servers;
 
+    private final Map<NbdDevice, DeviceMonitor> monitors = new ConcurrentHashMap<>();
+
+    /** The devices that concurrent calls are attaching. */
+    private final Set<NbdDevice> reserved = ConcurrentHashMap.newKeySet();
+
     /** Takes over the devices that are already attached. */
     KernelDisks(Function<String, List<HostPort>> servers) {
         this.servers = servers;
-        for (int i = 0; i < MAX_DEVICES; i++) {
-            NbdDevice device = new NbdDevice(i);
-            export(device).ifPresent(name -> monitor(device, name).start());
-        }
+        attached().forEach(disk -> monitor(disk.device(), disk.name()).start());
     }
 
-    private static Optional<PublishedName> export(NbdDevice device) {
+    private static Optional<Attached> identify(NbdDevice device) {
         return device.identity()
                 .map(IDENTITY::matcher)
                 .filter(Matcher::matches)
-                .flatMap(found -> PublishedName.of(found.group(1)));
+                .flatMap(found ->
+                        PublishedName.of(found.group(1))
+                                .map(name ->
+                                        new Attached(
+                                                device, name, Long.parseLong(found.group(2)))));
     }
 
     private DeviceMonitor monitor(NbdDevice device, PublishedName name) {
-        return new DeviceMonitor(
-                device,
-                () -> export(device).equals(Optional.of(name)) && Attachment.living(device),
-                () -> make(device, name));
+        // A takeover leaves the device's flags as they are.
+        DeviceMonitor monitor =
+                new DeviceMonitor(
+                        device,
+                        () ->
+                                identify(device).map(Attached::name).equals(Optional.of(name))
+                                        && Attachment.living(device),
+                        () -> make(device, name, /* readOnly= */ false));
+        Optional.ofNullable(monitors.put(device, monitor)).ifPresent(DeviceMonitor::stop);
+        return monitor;
     }
 
-    private Attachment make(NbdDevice device, PublishedName name) {
+    private Attachment make(NbdDevice device, PublishedName name, boolean readOnly) {
         return Attachment.make(
                 new Attachment.Wish(
-                        name.toString(), device, 1, REQUEST_TIMEOUT, DEAD_CONNECTION_TIMEOUT),
+                        name.toString(), device, 1, REQUEST_TIMEOUT, OUTAGE_TIMEOUT, readOnly),
                 () -> servers.apply(name.volume()));
     }
 
@@ -79,34 +93,54 @@ final class KernelDisks implements Disks {
                                                 + " volume"));
         for (int i = 0; i < MAX_DEVICES; i++) {
             NbdDevice device = new NbdDevice(i);
-            if (device.identity().isEmpty()) {
+            if (device.identity().isEmpty() && reserved.add(device)) {
                 try {
-                    monitor(device, name).start(make(device, name));
-                    if (readOnly) {
-                        new Tool("blockdev", "util-linux").run("--setro", device.toString());
-                    }
+                    attach(device, name, readOnly);
                     return Path.of(device.toString());
                 } catch (StorageException e) {
                     if (e.code() != ErrorCode.IN_USE) {
                         throw e;
                     }
+                } finally {
+                    reserved.remove(device);
                 }
             }
         }
         throw new StorageException(ErrorCode.NO_SPACE, "all devices /dev/nbdN are in use");
     }
 
-    /** A device and the export name under which it is attached. */
-    private record Attached(NbdDevice device, PublishedName name) {}
+    private void attach(NbdDevice device, PublishedName name, boolean readOnly) {
+        Attachment attachment = make(device, name, readOnly);
+        try {
+            if (device.identity().isEmpty()) {
+                throw new StorageException(
+                        ErrorCode.WRONG_VERSION,
+                        "this kernel does not identify NBD devices; Linux 5.14 or later is needed");
+            }
+            // The flag of 'blockdev --setro' outlives an attachment. Clearing it does not affect a
+            // device that was attached read-only.
+            new Tool("blockdev", "util-linux").run("--setrw", device.toString());
+        } catch (StorageException e) {
+            attachment.close();
+            Attachment.end(device, true);
+            throw e;
+        }
+        monitor(device, name).start(attachment);
+    }
+
+    /** A device, and the export name and volume id with which it is attached. */
+    private record Attached(NbdDevice device, PublishedName name, long volumeId) {}
+
+    private static Stream<Attached> attached() {
+        return NbdDevice.all().stream().flatMap(device -> identify(device).stream());
+    }
 
     /**
      * The devices of a volume. A device that was detached while open keeps its identifier, and is
      * excluded.
      */
     private static Stream<Attached> attached(String volume) {
-        return IntStream.range(0, MAX_DEVICES)
-                .mapToObj(NbdDevice::new)
-                .flatMap(device -> export(device).map(name -> new Attached(device, name)).stream())
+        return attached()
                 .filter(disk -> disk.name().volume().equals(volume))
                 .filter(disk -> Attachment.living(disk.device()));
     }
@@ -115,12 +149,20 @@ final class KernelDisks implements Disks {
     public Optional<Disk> find(String volume) {
         return attached(volume)
                 .max(Comparator.comparingLong(disk -> disk.name().number()))
-                .map(disk -> new Disk(Path.of(disk.device().toString()), disk.name().toString()));
+                .map(disk ->
+                        new Disk(
+                                Path.of(disk.device().toString()),
+                                disk.name().toString(),
+                                Optional.of(disk.volumeId())));
     }
 
     @Override
     public void detach(String volume) {
-        attached(volume).toList().forEach(disk -> Attachment.end(disk.device(), true));
+        for (Attached disk : attached(volume).toList()) {
+            Optional<DeviceMonitor> monitor = Optional.ofNullable(monitors.get(disk.device()));
+            Attachment.end(disk.device(), true);
+            monitor.ifPresent(DeviceMonitor::stop);
+        }
     }
 
     @Override
@@ -138,6 +180,6 @@ final class KernelDisks implements Disks {
 
     @Override
     public void close() {
-        // The devices stay attached.
+        monitors.values().forEach(DeviceMonitor::stop); // the devices stay attached
     }
 }

@@ -3,10 +3,10 @@ package io.ashlar.ops.csi;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.VolumeHealth;
+import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.csi.message.ControllerCalls.Known;
 import io.ashlar.ops.csi.message.ControllerCalls.ListVolumes;
@@ -60,10 +60,10 @@ final class Listing {
 
     private Known get(OneVolume which) {
         String name = Requests.required(which.volume(), "volume_id");
-        cluster.ask(
-                new Query.ShowVolume(name),
-                Answer.Volume.class); // throws NOT_FOUND if it is missing
         Answer.Volumes found = cluster.volumes().all(true, VolumeSelection.named(name));
+        if (found.volumes().isEmpty() || !found.volumes().getFirst().name().equals(name)) {
+            throw new CallFailure(Status.NOT_FOUND, "no volume '" + name + "'");
+        }
         return known(found.volumes().getFirst(), found.healthOf(0));
     }
 
@@ -81,19 +81,32 @@ final class Listing {
                                 volume.publications().rows().stream()
                                         .map(Publication::node)
                                         .toList(),
-                                Optional.of(condition(volume, health)))));
+                                Optional.of(condition(volume.policy(), health)))));
     }
 
-    private static Volume.Condition condition(VolumeRow volume, Optional<VolumeHealth> found) {
-        int wanted = volume.policy().mirrors();
-        return found.filter(health -> health.reachable() < wanted)
-                .map(health ->
-                        new Volume.Condition(
-                                true,
-                                health.reachable() == 0
-                                        ? "no in-sync mirror is reachable; I/O is blocked"
-                                        : "%d of %d mirrors are in sync and reachable"
-                                                .formatted(health.reachable(), wanted)))
-                .orElse(new Volume.Condition(false, "all mirrors are in sync"));
+    /**
+     * Describes a volume's health, which a metadata group of an earlier version does not report.
+     */
+    static Volume.Condition condition(VolumePolicy policy, Optional<VolumeHealth> health) {
+        if (health.isEmpty()) {
+            return new Volume.Condition(false, "the metadata group does not report health");
+        }
+        int reachable = health.get().reachable();
+        if (reachable >= policy.mirrors()) {
+            return new Volume.Condition(false, "all mirrors are in sync");
+        }
+        if (reachable == 0) {
+            return new Volume.Condition(true, "no in-sync mirror is reachable; I/O is blocked");
+        }
+        return new Volume.Condition(
+                true,
+                "%d of %d mirrors are in sync and reachable%s"
+                        .formatted(
+                                reachable,
+                                policy.mirrors(),
+                                reachable < policy.minCopies()
+                                        ? "; writes are blocked until there are "
+                                                + policy.minCopies()
+                                        : ""));
     }
 }

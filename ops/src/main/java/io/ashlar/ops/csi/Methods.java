@@ -6,10 +6,13 @@ import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Rpc;
 import io.ashlar.common.rpc.Status;
 import io.ashlar.ops.csi.message.Messages;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,23 +24,39 @@ final class Methods implements Rpc.Service {
 
     private static final Logger LOG = LoggerFactory.getLogger(Methods.class);
 
-    private final Map<String, UnaryOperator<byte[]>> methods = new HashMap<>();
+    private final Map<String, BiConsumer<byte[], Consumer<byte[]>>> methods = new HashMap<>();
 
     /** Adds a method of {@code csi.v1}. */
     <Q extends Record> void add(String name, Class<Q> request, Function<Q, Record> answer) {
+        addStream(name, request, (decoded, responses) -> responses.accept(answer.apply(decoded)));
+    }
+
+    /** Adds a method of {@code csi.v1} that answers with a stream. */
+    <Q extends Record> void addStream(
+            String name, Class<Q> request, BiConsumer<Q, Consumer<Record>> answer) {
         methods.put(
                 "csi.v1." + name,
-                bytes -> Messages.encode(answer.apply(Messages.decode(request, bytes))));
+                (bytes, responses) ->
+                        answer.accept(
+                                Messages.decode(request, bytes),
+                                response -> responses.accept(Messages.encode(response))));
     }
 
     @Override
     public byte[] call(String method, byte[] request) {
-        UnaryOperator<byte[]> known = methods.get(method);
+        List<byte[]> responses = new ArrayList<>();
+        stream(method, request, responses::add);
+        return responses.getFirst();
+    }
+
+    @Override
+    public void stream(String method, byte[] request, Consumer<byte[]> responses) {
+        BiConsumer<byte[], Consumer<byte[]>> known = methods.get(method);
         if (known == null) {
             throw new CallFailure(Status.UNIMPLEMENTED, "method " + method + " is not implemented");
         }
         try {
-            return known.apply(request);
+            known.accept(request, responses);
         } catch (StorageException e) {
             LOG.warn("{}: {}", method, e.getMessage());
             throw new CallFailure(status(e.code()), String.valueOf(e.getMessage()));

@@ -17,6 +17,7 @@ final class Names {
 
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
     private static final String OF_SOURCE = "csi-source-";
+    private static final String OF_GROUP = "csi-group-";
     private static final int DIGEST_BYTES = 20;
 
     private Names() {}
@@ -26,14 +27,31 @@ final class Names {
         return PLAIN.matcher(wanted).matches() ? wanted : "csi-" + digest(wanted);
     }
 
+    /**
+     * The name for a single snapshot. It never has the prefix of a temporary snapshot or a group.
+     */
+    static String ofSnapshot(String wanted) {
+        return isOfSource(wanted) || isOfGroup(wanted) ? "csi-" + digest(wanted) : of(wanted);
+    }
+
+    /** The id of a group snapshot, which is also the name of its snapshot of each volume. */
+    static String ofGroup(String wanted) {
+        return OF_GROUP + (PLAIN.matcher(OF_GROUP + wanted).matches() ? wanted : digest(wanted));
+    }
+
+    /** Whether the snapshots with this name form a group snapshot. */
+    static boolean isOfGroup(String snapshot) {
+        return snapshot.startsWith(OF_GROUP);
+    }
+
     /** The name of the temporary snapshot from which a volume is cloned. */
     static String ofSource(String clone) {
         return OF_SOURCE + digest(clone);
     }
 
     /** Whether a snapshot is a temporary one that was taken to clone a volume. */
-    static boolean isOfSource(SnapshotName name) {
-        return name.snapshot().startsWith(OF_SOURCE);
+    static boolean isOfSource(String snapshot) {
+        return snapshot.startsWith(OF_SOURCE);
     }
 
     private static String digest(String text) {

@@ -7,6 +7,7 @@ import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.csi.Disks.Disk;
 import io.ashlar.ops.csi.MountTable.Mounted;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,27 +99,31 @@ final class Node {
         String volume = Requests.required(request.volume(), "volume_id");
         Path staging = Path.of(Requests.required(request.staging(), "staging_target_path"));
         Capability capability = Requests.required(request.capability());
-        row(volume);
+        VolumeRow row = row(volume);
         String export = request.published().getOrDefault(Publishing.EXPORT, "");
         if (export.isEmpty()) {
             throw new CallFailure(
                     Status.FAILED_PRECONDITION,
                     "'publish_context' has no export: publish it first");
         }
+        boolean readOnly =
+                capability.mode().readOnly()
+                        || publication(row, export).filter(Publication::readOnly).isPresent();
         return locks.run(
                 volume,
                 () -> {
-                    Path device = attached(volume, export, capability.mode().readOnly());
+                    Path device = attached(row, export, readOnly);
                     if (capability.mount().isPresent()) {
-                        mount(device, staging, capability);
+                        mount(device, staging, capability, readOnly);
                     }
                     return new Done();
                 });
     }
 
-    private Path attached(String volume, String export, boolean readOnly) {
+    private Path attached(VolumeRow row, String export, boolean readOnly) {
+        String volume = row.name();
         Optional<Disk> disk = disks.find(volume);
-        if (disk.filter(has -> has.export().equals(export)).isPresent()) {
+        if (disk.filter(has -> has.isOf(row) && has.export().equals(export)).isPresent()) {
             return disk.get().device();
         }
         disk.ifPresent(old -> detachRevoked(volume, old));
@@ -126,9 +132,22 @@ final class Node {
 
     /** Detaches the device of a revoked publication. Its writes no longer reach the volume. */
     private void detachRevoked(String volume, Disk old) {
-        List<Path> mountPoints = MountTable.read().mountPointsOf(old.device());
-        disks.detach(volume);
+        List<Path> mountPoints = mountPoints(old.device());
+        detach(volume, old);
         mountPoints.forEach(FileSystems::unmountLazily);
+    }
+
+    private void detach(String volume, Disk disk) {
+        LoopDevices.findReadOnlyOver(disk.device()).ifPresent(LoopDevices::remove);
+        disks.detach(volume);
+    }
+
+    /** The mount points of a disk and of the read-only loop device over it. */
+    private static List<Path> mountPoints(Path device) {
+        MountTable mounts = MountTable.read();
+        return Stream.concat(Stream.of(device), LoopDevices.findReadOnlyOver(device).stream())
+                .flatMap(each -> mounts.mountPointsOf(each).stream())
+                .toList();
     }
 
     /** Detaches the volume if this node is fenced, so that blocked requests fail. */
@@ -138,41 +157,51 @@ final class Node {
                 .ifPresent(disk -> detachRevoked(volume, disk));
     }
 
-    /** Whether this node's publication was revoked. False if the metadata group is unreachable. */
+    /**
+     * Whether this node's publication was revoked, or its volume deleted. False if the metadata
+     * group is unreachable.
+     */
     private boolean fenced(String volume, Disk disk) {
         try {
-            return row(volume).publications().rows().stream()
-                    .noneMatch(row ->
-                            new PublishedName(volume, row.number())
-                                    .toString()
-                                    .equals(disk.export()));
+            VolumeRow row = row(volume);
+            return !disk.isOf(row) || publication(row, disk.export()).isEmpty();
         } catch (StorageException e) {
             return e.code() == ErrorCode.NOT_FOUND;
         }
     }
 
-    private static void mount(Path device, Path staging, Capability capability) {
+    private static Optional<Publication> publication(VolumeRow volume, String export) {
+        return volume.publications().rows().stream()
+                .filter(row ->
+                        new PublishedName(volume.name(), row.number()).toString().equals(export))
+                .findAny();
+    }
+
+    private static void mount(Path device, Path staging, Capability capability, boolean readOnly) {
         String type = type(capability);
         Optional<Mounted> existing = MountTable.read().at(staging);
-        if (existing.isPresent()) {
-            if (!existing.get().isOf(device) || !existing.get().fsType().equals(type)) {
-                throw new CallFailure(
-                        Status.ALREADY_EXISTS,
-                        "%s is already a mount of %s (%s)"
-                                .formatted(
-                                        staging, existing.get().source(), existing.get().fsType()));
+        if (existing.isEmpty()) {
+            if (!readOnly) {
+                FileSystems.prepare(device, type);
             }
-            return;
+            List<String> flags = capability.mount().map(Capability.Mount::flags).orElse(List.of());
+            FileSystems.mount(device, staging, type, flags, readOnly);
+        } else if (!existing.get().isOf(device) || !existing.get().fsType().equals(type)) {
+            throw new CallFailure(
+                    Status.ALREADY_EXISTS,
+                    "%s is already a mount of %s (%s)"
+                            .formatted(staging, existing.get().source(), existing.get().fsType()));
         }
-        boolean readOnly = capability.mode().readOnly();
-        if (!readOnly) {
-            FileSystems.prepare(device, type);
-        }
-        List<String> flags = capability.mount().map(Capability.Mount::flags).orElse(List.of());
-        FileSystems.mount(device, staging, type, flags, readOnly);
-        if (!readOnly) {
-            FileSystems.grow(device, staging, type); // it may be a clone of a smaller volume
-        }
+        // It may be a clone of a smaller volume, and an earlier call may have failed at this step.
+        growFileSystem(device);
+    }
+
+    /** Grows the file system on a device through one of its writable mounts, if it has one. */
+    private static void growFileSystem(Path device) {
+        MountTable.read().rows().stream()
+                .filter(mount -> mount.isOf(device) && !mount.isNode(device) && !mount.readOnly())
+                .findFirst()
+                .ifPresent(mount -> FileSystems.grow(device, mount.at(), mount.fsType()));
     }
 
     private Done unstage(Leave request) {
@@ -186,15 +215,17 @@ final class Node {
                     disk.ifPresent(existing -> sync(volume, existing.device(), staging));
                     FileSystems.clear(staging);
                     if (disk.isPresent()) {
-                        List<Path> users = MountTable.read().mountPointsOf(disk.get().device());
+                        List<Path> users = mountPoints(disk.get().device());
                         if (!users.isEmpty()) {
                             throw new CallFailure(
                                     Status.FAILED_PRECONDITION,
                                     "volume '%s' is still published at %s"
                                             .formatted(volume, users));
                         }
+                        detach(volume, disk.get());
+                    } else {
+                        disks.detach(volume); // clean up after a failed attach
                     }
-                    disks.detach(volume);
                     knownLost.remove(volume);
                     return new Done();
                 });
@@ -236,30 +267,31 @@ final class Node {
                     Status.FAILED_PRECONDITION, "'staging_target_path' is missing: stage it first");
         }
         Path staging = Path.of(request.staging());
-        boolean readOnly = request.readOnly() || capability.mode().readOnly();
+
         return locks.run(
                 volume,
                 () -> {
                     Path device = staged(volume);
-                    Path from = capability.block().isPresent() ? device : staging;
+                    boolean writable = !Usage.readOnly(device);
+                    boolean readOnly =
+                            !writable || request.readOnly() || capability.mode().readOnly();
+                    boolean block = capability.block().isPresent();
+                    // A read-only mount of a device node does not prevent writes to the device.
+                    Path exposed =
+                            block && readOnly && writable
+                                    ? LoopDevices.readOnlyOver(device)
+                                    : device;
                     MountTable mounts = MountTable.read();
                     Optional<Mounted> existing = mounts.at(target);
                     if (existing.isPresent()) {
-                        checkSame(existing.get(), device, capability, readOnly);
+                        checkSame(existing.get(), exposed, capability, readOnly);
                         return new Done();
                     }
-                    checkExclusive(mounts, device, staging, capability);
+                    checkExclusive(device, staging, capability);
                     if (capability.mount().isPresent() && mounts.at(staging).isEmpty()) {
                         throw notStaged(volume);
                     }
-                    if (capability.block().isPresent() && readOnly && !Usage.readOnly(device)) {
-                        // A read-only mount of a device node does not prevent writes to the device.
-                        throw new CallFailure(
-                                Status.FAILED_PRECONDITION,
-                                "a raw block volume can be read-only only for the whole node;"
-                                        + " request a read-only access mode");
-                    }
-                    FileSystems.bind(from, target, readOnly);
+                    FileSystems.bind(block ? exposed : staging, target, readOnly);
                     return new Done();
                 });
     }
@@ -289,9 +321,8 @@ final class Node {
         }
     }
 
-    private static void checkExclusive(
-            MountTable mounts, Path device, Path staging, Capability capability) {
-        boolean alone = mounts.mountPointsOf(device).stream().allMatch(at -> at.equals(staging));
+    private static void checkExclusive(Path device, Path staging, Capability capability) {
+        boolean alone = mountPoints(device).stream().allMatch(at -> at.equals(staging));
         if (capability.mode() == AccessMode.SINGLE_NODE_SINGLE_WRITER && !alone) {
             throw new CallFailure(
                     Status.FAILED_PRECONDITION,
@@ -332,7 +363,7 @@ final class Node {
     /** The volume's disk, which must be mounted at the given path. */
     private Disk at(String volume, Path path) {
         return disks.find(volume)
-                .filter(disk -> MountTable.read().mountPointsOf(disk.device()).contains(path))
+                .filter(disk -> mountPoints(disk.device()).contains(path))
                 .orElseThrow(() ->
                         new CallFailure(
                                 Status.NOT_FOUND,
@@ -350,10 +381,8 @@ final class Node {
                     if (Usage.size(disk.device()) < bytes) {
                         disks.grow(volume, bytes);
                     }
-                    Mounted existing = MountTable.read().at(path).orElseThrow();
-                    if (!existing.isNode(disk.device())) {
-                        FileSystems.grow(disk.device(), path, existing.fsType());
-                    }
+                    LoopDevices.findReadOnlyOver(disk.device()).ifPresent(LoopDevices::grow);
+                    growFileSystem(disk.device());
                     return new Expanded(bytes);
                 });
     }

@@ -52,7 +52,7 @@ final class Publishing {
                 () -> {
                     String export =
                             publication(volume).publish(node, readOnly, use.mode().manyNodes());
-                    cluster.awaitServed(volume, export);
+                    cluster.awaitServed(volume, export, node.substring(NODE.length()));
                     return new Published(Map.of(EXPORT, export));
                 });
     }

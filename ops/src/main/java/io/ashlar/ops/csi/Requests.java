@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** Validation that is common to all CSI requests. */
 final class Requests {
@@ -78,7 +79,8 @@ final class Requests {
                 .ifPresent(name -> {
                     throw invalid(
                             "parameter '%s' is unknown; supported parameters: %s"
-                                    .formatted(name, known.isEmpty() ? "none" : known));
+                                    .formatted(
+                                            name, known.isEmpty() ? "none" : new TreeSet<>(known)));
                 });
     }
 }

@@ -5,8 +5,8 @@ import io.ashlar.ops.csi.message.ControllerCalls.Ability;
 import java.util.stream.IntStream;
 
 /**
- * The capabilities that the Controller and Node services advertise, numbered as in the CSI
- * specification.
+ * The capabilities that the Controller, GroupController and Node services advertise, numbered as in
+ * the CSI specification.
  */
 final class ServiceCapabilities {
 
@@ -23,6 +23,10 @@ final class ServiceCapabilities {
     private static final int VOLUME_CONDITION = 11;
     private static final int GET_VOLUME = 12;
     private static final int SINGLE_NODE_MULTI_WRITER = 13;
+    private static final int MODIFY_VOLUME = 14;
+    private static final int GET_SNAPSHOT = 15;
+
+    private static final int CREATE_DELETE_GET_GROUP_SNAPSHOT = 1;
 
     private static final int NODE_STAGE = 1;
     private static final int NODE_STATS = 2;
@@ -46,7 +50,13 @@ final class ServiceCapabilities {
                 LIST_VOLUMES_PUBLISHED_NODES,
                 VOLUME_CONDITION,
                 GET_VOLUME,
-                SINGLE_NODE_MULTI_WRITER);
+                SINGLE_NODE_MULTI_WRITER,
+                MODIFY_VOLUME,
+                GET_SNAPSHOT);
+    }
+
+    static ControllerCalls.Abilities ofGroupController() {
+        return of(CREATE_DELETE_GET_GROUP_SNAPSHOT);
     }
 
     static ControllerCalls.Abilities ofNode() {

@@ -12,7 +12,7 @@ final class Sizes {
 
     private static final long MIB = 1L << 20;
     private static final long DEFAULT_SIZE = 1L << 30;
-    private static final long MAX_SIZE = 64L << 40;
+    static final long MAX_SIZE = 64L << 40;
 
     /** The minimum for ext4 with a journal. */
     private static final long MIN_SIZE = 16 * MIB;

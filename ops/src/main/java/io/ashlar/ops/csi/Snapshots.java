@@ -1,20 +1,19 @@
 package io.ashlar.ops.csi;
 
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
-import io.ashlar.common.id.VolumeId;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
-import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.ops.csi.message.ControllerCalls;
 import io.ashlar.ops.csi.message.ControllerCalls.CreateSnapshot;
 import io.ashlar.ops.csi.message.ControllerCalls.Done;
 import io.ashlar.ops.csi.message.ControllerCalls.ListSnapshots;
 import io.ashlar.ops.csi.message.ControllerCalls.Taken;
-import io.ashlar.ops.csi.message.Snapshot;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The Controller calls that create, list and delete snapshots. */
 final class Snapshots {
@@ -34,95 +33,112 @@ final class Snapshots {
         methods.add(
                 "Controller/DeleteSnapshot", ControllerCalls.DeleteSnapshot.class, this::delete);
         methods.add("Controller/ListSnapshots", ListSnapshots.class, this::list);
+        methods.add("Controller/GetSnapshot", ControllerCalls.GetSnapshot.class, this::get);
     }
 
     private Taken create(CreateSnapshot wanted) {
         String volume = Requests.required(wanted.volume(), "source_volume_id");
-        SnapshotName name =
-                new SnapshotName(volume, Names.of(Requests.required(wanted.name(), "name")));
+        String name = Names.ofSnapshot(Requests.required(wanted.name(), "name"));
         Requests.known(wanted.parameters().keySet(), Set.of());
+        List<NamedSnapshot> taken =
+                takeOnce(name, Set.of(volume), () -> cluster.take(new SnapshotName(volume, name)));
+        return response(taken.getFirst());
+    }
+
+    /**
+     * Runs {@code take} unless the snapshots exist, and returns them.
+     *
+     * @throws CallFailure {@code ALREADY_EXISTS} if only other volumes have snapshots with this
+     *     name; {@code ABORTED} while the request of an interrupted call is still in progress
+     */
+    List<NamedSnapshot> takeOnce(String name, Set<String> volumes, Runnable take) {
         return locks.run(
-                "@" + name.snapshot(),
+                "@" + name,
                 () -> {
-                    if (find(name).isEmpty()) {
-                        cluster.take(name);
+                    List<NamedSnapshot> found = NamedSnapshot.named(cluster, name);
+                    if (found.isEmpty()) {
+                        try {
+                            take.run();
+                        } catch (StorageException e) {
+                            // The request of an interrupted call may have been applied just now.
+                            if (e.code() != ErrorCode.ALREADY_EXISTS) {
+                                throw e;
+                            }
+                        }
+                        found = NamedSnapshot.named(cluster, name);
                     }
-                    return new Taken(find(name));
+                    return checked(name, volumes, found);
                 });
     }
 
-    /** Finds a snapshot. Fails if another volume has a snapshot with this name. */
-    private Optional<Snapshot> find(SnapshotName name) {
-        List<Snapshot> named =
-                known(cluster.snapshots().named(name.snapshot())).stream()
-                        .map(Known::message)
-                        .toList();
-        Optional<Snapshot> own =
-                named.stream().filter(s -> s.volume().equals(name.volume())).findFirst();
-        if (own.isEmpty() && !named.isEmpty()) {
+    private static List<NamedSnapshot> checked(
+            String name, Set<String> volumes, List<NamedSnapshot> found) {
+        List<NamedSnapshot> own =
+                found.stream().filter(each -> volumes.contains(each.volume())).toList();
+        if (!found.isEmpty()
+                && (own.size() < volumes.size()
+                        || (Names.isOfGroup(name) && own.size() < found.size()))) {
             throw new CallFailure(
                     Status.ALREADY_EXISTS,
-                    "snapshot '%s' already exists for volume '%s'"
-                            .formatted(name.snapshot(), named.getFirst().volume()));
+                    "snapshot '%s' already exists for other volumes: %s"
+                            .formatted(
+                                    name,
+                                    found.stream()
+                                            .map(NamedSnapshot::volume)
+                                            .collect(Collectors.joining(", "))));
+        }
+        if (own.isEmpty() || !own.stream().allMatch(each -> each.row().taken())) {
+            throw new CallFailure(
+                    Status.ABORTED, "snapshot '%s' is not taken yet; try again".formatted(name));
         }
         return own;
     }
 
-    private record Known(SnapshotRow row, String volume) {
-
-        String id() {
-            return new SnapshotName(volume, row.name()).toString();
-        }
-
-        Snapshot message() {
-            return new Snapshot(
-                    row.sizeBytes(),
-                    id(),
-                    volume,
-                    Optional.of(
-                            new Snapshot.Time(
-                                    Math.floorDiv(row.atMillis(), 1000),
-                                    (int) Math.floorMod(row.atMillis(), 1000L) * 1_000_000)),
-                    row.taken());
-        }
+    private static Taken response(NamedSnapshot snapshot) {
+        return new Taken(Optional.of(snapshot.message()));
     }
 
-    /** The completed snapshots of existing volumes whose ids fit CSI's length limit. */
-    private List<Known> known(List<SnapshotRow> rows) {
-        if (rows.isEmpty()) {
-            return List.of();
-        }
-        Map<VolumeId, String> names = cluster.volumes().all(false).names();
-        return rows.stream()
-                .filter(row -> row.taken() && !row.deleted())
-                .flatMap(row ->
-                        Optional.ofNullable(names.get(row.volume()))
-                                .map(volume -> new Known(row, volume))
-                                .stream())
-                .filter(known -> known.id().length() <= MAX_ID_LENGTH)
-                .toList();
+    private Taken get(ControllerCalls.GetSnapshot which) {
+        return response(
+                NamedSnapshot.taken(
+                        cluster,
+                        Names.snapshot(Requests.required(which.snapshot(), "snapshot_id"))));
     }
 
     private Done delete(ControllerCalls.DeleteSnapshot which) {
         String id = Requests.required(which.snapshot(), "snapshot_id");
-        SnapshotName.of(id).ifPresent(cluster::delete);
+        SnapshotName.of(id)
+                .ifPresent(name -> {
+                    if (Names.isOfGroup(name.snapshot())
+                            && NamedSnapshot.find(cluster, name).isPresent()) {
+                        throw Requests.invalid(
+                                "snapshot '%s' is part of a group snapshot; delete the group"
+                                        .formatted(id));
+                    }
+                    cluster.delete(name);
+                });
         return new Done();
     }
 
     private ControllerCalls.Snapshots list(ListSnapshots request) {
-        List<Known> wanted =
-                known(cluster.snapshots().all()).stream()
-                        .filter(known -> fits(request.snapshot(), known.id()))
-                        .filter(known -> fits(request.volume(), known.volume()))
+        List<NamedSnapshot> candidates =
+                request.snapshot().isEmpty()
+                        ? NamedSnapshot.ofVolume(cluster, request.volume())
+                        : SnapshotName.of(request.snapshot())
+                                .flatMap(name -> NamedSnapshot.find(cluster, name))
+                                .stream()
+                                .toList();
+        List<NamedSnapshot> wanted =
+                candidates.stream()
+                        .filter(each ->
+                                request.volume().isEmpty()
+                                        || request.volume().equals(each.volume()))
+                        .filter(each -> each.row().taken() && !Names.isOfSource(each.row().name()))
+                        .filter(each -> each.id().length() <= MAX_ID_LENGTH)
                         .toList();
-        Page<Known> page =
-                Page.of(wanted, known -> known.row().id().value(), request.most(), request.from());
+        Page<NamedSnapshot> page =
+                Page.of(wanted, each -> each.row().id().value(), request.most(), request.from());
         return new ControllerCalls.Snapshots(
-                page.rows().stream().map(known -> new Taken(Optional.of(known.message()))).toList(),
-                page.next());
-    }
-
-    private static boolean fits(String wanted, String value) {
-        return wanted.isEmpty() || wanted.equals(value);
+                page.rows().stream().map(Snapshots::response).toList(), page.next());
     }
 }

@@ -11,12 +11,11 @@ import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.SnapshotRow;
-import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.VolumeCreation;
+import io.ashlar.ops.action.VolumePolicyChange;
 import io.ashlar.ops.csi.message.Capability;
 import io.ashlar.ops.csi.message.ControllerCalls;
 import io.ashlar.ops.csi.message.ControllerCalls.Capacity;
@@ -32,32 +31,24 @@ import io.ashlar.ops.csi.message.ControllerCalls.Validated;
 import io.ashlar.ops.csi.message.Volume;
 import io.ashlar.ops.csi.message.Volume.Range;
 import io.ashlar.ops.csi.message.Volume.Source;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** The Controller calls that create, clone, grow and delete volumes. */
+/** The Controller calls that create, clone, change and delete volumes. */
 final class Volumes {
 
     private static final Range ANY = new Range(0, 0);
-    private static final String MIRRORS = "mirrors";
-    private static final String MIN_IN_SYNC = "minInSync";
-    private static final String IOPS = "iops";
-    private static final String BANDWIDTH = "bandwidth";
-    private static final String ENCRYPTED = "encrypted";
-    private static final Set<String> PARAMETERS =
-            Set.of(MIRRORS, MIN_IN_SYNC, IOPS, BANDWIDTH, ENCRYPTED);
-    private static final int DEFAULT_MIRRORS = 3;
 
     private final Cluster cluster;
     private final VolumeCreation creation;
     private final Zones zones;
-    private final MasterKeys keys;
+    private final Supplier<MasterKeys> keys;
     private final OperationLocks locks;
 
-    Volumes(Cluster cluster, Zones zones, MasterKeys keys, OperationLocks locks) {
+    Volumes(Cluster cluster, Zones zones, Supplier<MasterKeys> keys, OperationLocks locks) {
         this.zones = zones;
         this.cluster = cluster;
         this.creation = new VolumeCreation(new ClusterRequests(cluster));
@@ -69,6 +60,8 @@ final class Volumes {
         methods.add("Controller/CreateVolume", CreateVolume.class, this::create);
         methods.add("Controller/DeleteVolume", OneVolume.class, this::delete);
         methods.add("Controller/ControllerExpandVolume", ControllerCalls.Expand.class, this::grow);
+        methods.add(
+                "Controller/ControllerModifyVolume", ControllerCalls.Modify.class, this::modify);
         methods.add("Controller/ValidateVolumeCapabilities", Validate.class, this::validate);
         methods.add("Controller/GetCapacity", GetCapacity.class, this::capacity);
     }
@@ -78,18 +71,17 @@ final class Volumes {
     private Created create(CreateVolume wanted) {
         String name = Names.of(Requests.required(wanted.name(), "name"));
         List<Capability> uses = Requests.required(wanted.capabilities());
-        VolumePolicy policy = policy(wanted.parameters());
-        Requests.known(wanted.mutable().keySet(), Set.of());
+        VolumePolicy policy = StorageClass.policy(wanted.parameters(), wanted.mutable());
         List<Volume.Topology> usedFrom = zones.ofVolume(wanted.topology());
         return locks.run(
                 name,
                 () -> {
-                    Optional<VolumeView> existing = find(name);
-                    VolumeView made =
-                            existing.isPresent()
-                                    ? compatible(existing.get(), wanted, policy)
-                                    : make(name, wanted, uses, policy);
+                    // An interrupted call may have left its snapshot, which has outdated content.
                     deleteSourceSnapshot(name, wanted.source());
+                    VolumeView made =
+                            find(name)
+                                    .map(existing -> compatible(existing, wanted, policy))
+                                    .orElseGet(() -> makeOnce(name, wanted, uses, policy));
                     return new Created(
                             Optional.of(
                                     new Volume(
@@ -101,52 +93,24 @@ final class Volumes {
                 });
     }
 
-    private VolumePolicy policy(Map<String, String> parameters) {
-        Requests.known(parameters.keySet(), PARAMETERS);
-        Optional<WrappedKey> key =
-                encrypted(parameters.getOrDefault(ENCRYPTED, "false"))
-                        ? Optional.of(keys.wrap(VolumeKey.random()))
-                        : Optional.empty();
+    private VolumeView makeOnce(
+            String name, CreateVolume wanted, List<Capability> uses, VolumePolicy policy) {
         try {
-            int mirrors = number(parameters, MIRRORS, DEFAULT_MIRRORS);
-            ByteSize bandwidth = ByteSize.parse(parameters.getOrDefault(BANDWIDTH, "0"));
-            return new VolumePolicy(
-                    mirrors,
-                    number(parameters, MIN_IN_SYNC, 1),
-                    new VolumeLimits(number(parameters, IOPS, 0), bandwidth.bytes(), Duration.ZERO),
-                    key);
-        } catch (IllegalArgumentException e) {
-            throw Requests.invalid("parameters: " + e.getMessage());
-        }
-    }
-
-    private static boolean encrypted(String value) {
-        return switch (value) {
-            case "true" -> true;
-            case "false" -> false;
-            default ->
-                    throw Requests.invalid(
-                            "parameters: '%s' is '%s'; it must be true or false"
-                                    .formatted(ENCRYPTED, value));
-        };
-    }
-
-    private static int number(Map<String, String> parameters, String name, int fallback) {
-        return Optional.ofNullable(parameters.get(name)).map(Integer::parseInt).orElse(fallback);
-    }
-
-    Optional<VolumeView> find(String name) {
-        try {
-            return Optional.of(view(name));
+            return make(name, wanted, uses, policy);
         } catch (StorageException e) {
-            if (e.code() == ErrorCode.NOT_FOUND) {
-                return Optional.empty();
+            if (e.code() != ErrorCode.ALREADY_EXISTS) {
+                throw e;
             }
-            throw e;
+            // The request of an interrupted call may have been applied just now.
+            return compatible(find(name).orElseThrow(() -> e), wanted, policy);
         }
     }
 
-    VolumeView view(String name) {
+    private Optional<VolumeView> find(String name) {
+        return NamedSnapshot.read(cluster, new Query.ShowVolume(name));
+    }
+
+    private VolumeView view(String name) {
         return cluster.ask(new Query.ShowVolume(name), Answer.Volume.class).view();
     }
 
@@ -156,7 +120,7 @@ final class Volumes {
         VolumePolicy kept = existing.volume().policy();
         if (!Sizes.fit(wanted.range().orElse(ANY), size)
                 || !kept.equals(policy.withKey(kept.key()))
-                || (policy.key().isPresent() && kept.key().isEmpty())) {
+                || (StorageClass.encrypted(wanted.parameters()) && kept.key().isEmpty())) {
             throw new CallFailure(
                     Status.ALREADY_EXISTS,
                     "volume '%s' exists with %s and %d mirrors%s"
@@ -171,34 +135,57 @@ final class Volumes {
 
     private VolumeView make(
             String name, CreateVolume wanted, List<Capability> uses, VolumePolicy policy) {
-        long least = Sizes.least(uses);
-        if (wanted.source().isPresent()) {
-            return copy(name, wanted.source().get(), wanted.range().orElse(ANY), policy);
+        boolean encrypted = StorageClass.encrypted(wanted.parameters());
+        Range range = wanted.range().orElse(ANY);
+        if (wanted.source().isEmpty()) {
+            long size = Sizes.of(range, Sizes.least(uses));
+            return creation.create(
+                    name, size, 0, encrypted ? policy.withKey(Optional.of(newKey())) : policy);
         }
-        long size = Sizes.of(wanted.range().orElse(ANY), least);
-        return creation.create(name, size, 0, policy);
-    }
-
-    private VolumeView copy(String name, Source source, Range range, VolumePolicy policy) {
+        Source source = wanted.source().get();
         if (source.snapshot().isPresent()) {
-            SnapshotName from = Names.snapshot(source.snapshot().get().id());
-            return copy(name, from, taken(from), range, policy);
+            return copy(
+                    name, Names.snapshot(source.snapshot().get().id()), range, policy, encrypted);
         }
         String volume =
                 source.volume()
                         .map(Volume.OfVolume::id)
                         .orElseThrow(() -> Requests.invalid("'volume_content_source' is empty"));
-        view(volume); // throws NOT_FOUND if the source is missing
         SnapshotName temporary = new SnapshotName(volume, Names.ofSource(name));
-        if (find(temporary).isEmpty()) {
+        try {
             cluster.take(temporary);
+        } catch (StorageException e) {
+            // Only the delayed request of an interrupted call can have taken the name. A retry
+            // deletes its snapshot.
+            throw e.code() == ErrorCode.ALREADY_EXISTS
+                    ? new StorageException(
+                            ErrorCode.CONFLICT,
+                            "an earlier call for '" + name + "' was still in progress; try again",
+                            e)
+                    : e;
         }
-        return copy(name, temporary, taken(temporary), range, policy);
+        try {
+            return copy(name, temporary, range, policy, encrypted);
+        } finally {
+            cluster.delete(temporary);
+        }
     }
 
     /**
-     * Deletes the temporary snapshot of a clone's source volume, including one that an interrupted
-     * call left behind. Its blocks are kept until the clone has copied them.
+     * Reads the master keys for each new key, so that a repaired or rotated file needs no restart.
+     */
+    private WrappedKey newKey() {
+        try {
+            return keys.get().wrap(VolumeKey.random());
+        } catch (StorageException e) {
+            throw new StorageException(
+                    ErrorCode.LOCKED, "cannot create an encrypted volume: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Deletes the temporary snapshot of a clone's source volume, if there is one. Its blocks are
+     * kept, and shared, while the clone needs them.
      */
     private void deleteSourceSnapshot(String made, Optional<Source> source) {
         source.flatMap(Source::volume)
@@ -207,7 +194,8 @@ final class Volumes {
     }
 
     private VolumeView copy(
-            String name, SnapshotName from, SnapshotRow row, Range range, VolumePolicy policy) {
+            String name, SnapshotName from, Range range, VolumePolicy policy, boolean encrypted) {
+        SnapshotRow row = NamedSnapshot.taken(cluster, from).row();
         long size = range.required() == 0 ? row.sizeBytes() : Sizes.of(range, row.sizeBytes());
         if (!Sizes.fit(range, size)) {
             throw new CallFailure(
@@ -215,48 +203,68 @@ final class Volumes {
                     "'%s' has a size of %s; a clone cannot be smaller"
                             .formatted(from, new ByteSize(row.sizeBytes())));
         }
-        if (policy.key().isPresent() && view(from.volume()).volume().policy().key().isEmpty()) {
+        if (encrypted
+                && new ClusterRequests(cluster)
+                        .volumeOrRetained(from.volume())
+                        .volume()
+                        .policy()
+                        .key()
+                        .isEmpty()) {
             throw Requests.invalid(
                     "'%s' is not encrypted, so its clone cannot be encrypted".formatted(from));
         }
         return creation.createClone(from, name, size, policy);
     }
 
-    private SnapshotRow taken(SnapshotName name) {
-        return find(name)
-                .orElseThrow(() ->
-                        new CallFailure(Status.NOT_FOUND, "there is no snapshot '" + name + "'"));
-    }
-
-    private Optional<SnapshotRow> find(SnapshotName name) {
-        return find(name.volume()).stream()
-                .flatMap(view -> view.namedSnapshots().stream())
-                .filter(row -> row.name().equals(name.snapshot()) && row.taken())
-                .findFirst();
-    }
-
-    // ---- deleting, growing and capacity ----
+    // ---- deleting, changing and capacity ----
 
     private Done delete(OneVolume which) {
         String name = Requests.required(which.volume(), "volume_id");
         return locks.run(
                 name,
                 () -> {
-                    find(name).stream()
-                            .flatMap(view -> view.namedSnapshots().stream())
-                            .map(row -> new SnapshotName(name, row.name()))
-                            .filter(Names::isOfSource) // temporary, so no caller would delete them
-                            .forEach(cluster::delete);
+                    temporarySnapshots(name).forEach(each -> cluster.delete(each.name()));
                     try {
                         cluster.delete(name);
                     } catch (StorageException e) {
-                        if (e.code() == ErrorCode.CONFLICT) { // it has snapshots
+                        // An older leader cannot keep the volume's snapshots.
+                        if (e.code() == ErrorCode.CONFLICT) {
                             throw new CallFailure(
                                     Status.FAILED_PRECONDITION, String.valueOf(e.getMessage()));
                         } else if (e.code() != ErrorCode.NOT_FOUND) {
                             throw e;
                         }
                     }
+                    return new Done();
+                });
+    }
+
+    /**
+     * Finds the temporary snapshots that interrupted calls left, and that no caller would delete:
+     * those of a volume or, if the volume was never created, that of its source.
+     */
+    private List<NamedSnapshot> temporarySnapshots(String volume) {
+        Stream<NamedSnapshot> own =
+                NamedSnapshot.ofVolume(cluster, volume).stream()
+                        .filter(each -> Names.isOfSource(each.row().name()));
+        return find(volume).isPresent()
+                ? own.toList()
+                : Stream.concat(own, NamedSnapshot.named(cluster, Names.ofSource(volume)).stream())
+                        .toList();
+    }
+
+    /** Returns when the volume's coordinator uses the new policy. Mirrors are copied afterwards. */
+    private Done modify(ControllerCalls.Modify wanted) {
+        String name = Requests.required(wanted.volume(), "volume_id");
+        return locks.run(
+                name,
+                () -> {
+                    cluster.access()
+                            .withClient(metadata ->
+                                    new VolumePolicyChange(metadata, name)
+                                            .run(policy ->
+                                                    StorageClass.modified(
+                                                            policy, wanted.mutable())));
                     return new Done();
                 });
     }
@@ -288,11 +296,12 @@ final class Volumes {
         if (request.capabilities().isEmpty()) {
             throw Requests.invalid("'volume_capabilities' is missing");
         }
-        view(name);
+        VolumePolicy policy = view(name).volume().policy();
         Optional<String> problem =
                 request.capabilities().stream()
                         .flatMap(use -> Requests.problem(use).stream())
-                        .findFirst();
+                        .findFirst()
+                        .or(() -> problem(policy, request.mutable()));
         return problem.isPresent()
                 ? new Validated(Optional.empty(), problem.get())
                 : new Validated(
@@ -300,25 +309,30 @@ final class Volumes {
                                 new Confirmed(
                                         request.context(),
                                         request.capabilities(),
-                                        request.parameters())),
+                                        request.parameters(),
+                                        request.mutable())),
                         "");
     }
 
-    /** The device capacity that is not yet provisioned, divided by the number of mirrors. */
+    /** Why a volume cannot take these mutable parameters; empty if it can. */
+    private static Optional<String> problem(VolumePolicy policy, Map<String, String> mutable) {
+        try {
+            StorageClass.modified(policy, mutable);
+            return Optional.empty();
+        } catch (CallFailure e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
     private Capacity capacity(GetCapacity request) {
-        VolumePolicy policy = policy(request.parameters());
-        if (!zones.serves(request.topology())) {
-            return new Capacity(0, Optional.empty());
-        }
-        Answer.Servers servers = cluster.ask(new Query.ListServers(), Answer.Servers.class);
-        long free = 0;
-        for (int i = 0; i < servers.devices().size(); i++) {
-            if (servers.devices().get(i).state() == DeviceState.ONLINE) {
-                long left =
-                        servers.devices().get(i).capacityBytes() - servers.usage().get(i).bytes();
-                free += Math.max(0, left);
-            }
-        }
-        return new Capacity(free / policy.mirrors(), Optional.empty());
+        VolumePolicy policy = StorageClass.policy(request.parameters(), Map.of());
+        FreeCapacity free =
+                zones.serves(request.topology())
+                        ? FreeCapacity.of(
+                                cluster.ask(new Query.ListServers(true), Answer.Servers.class),
+                                policy)
+                        : FreeCapacity.NONE;
+        return new Capacity(
+                free.availableBytes(), Optional.of(new ControllerCalls.Bytes(free.largestBytes())));
     }
 }

@@ -5,9 +5,14 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.server.ServerConfig.OneDevice;
+import io.ashlar.metadata.model.DeviceClass;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** Parses a {@code --device} option: {@code PATH} or {@code PATH=SIZE}. */
 public final class DeviceOption {
@@ -31,6 +36,46 @@ public final class DeviceOption {
         }
         return new OneDevice(
                 Path.of(text.substring(0, equals)), ByteSize.parse(text.substring(equals + 1)));
+    }
+
+    /**
+     * Applies {@code --device-class} options. {@code DIR=CLASS} names the class of one device, and
+     * {@code CLASS} that of all others.
+     *
+     * @throws IllegalArgumentException if a class is invalid or given twice, or a directory is not
+     *     a device
+     */
+    public static List<OneDevice> withClasses(List<OneDevice> devices, List<String> options) {
+        Map<Optional<Path>, DeviceClass> classes = new HashMap<>();
+        for (String option : options) {
+            int equals = option.lastIndexOf('=');
+            Optional<Path> path =
+                    equals < 0
+                            ? Optional.empty()
+                            : Optional.of(absolute(Path.of(option.substring(0, equals))));
+            if (path.isPresent()
+                    && devices.stream().noneMatch(d -> absolute(d.path()).equals(path.get()))) {
+                throw new IllegalArgumentException(
+                        "--device-class %s: %s is not a device of this server"
+                                .formatted(option, path.get()));
+            }
+            if (classes.put(path, new DeviceClass(option.substring(equals + 1))) != null) {
+                throw new IllegalArgumentException(
+                        "--device-class is given twice for %s: use DIR=CLASS once for each device"
+                                .formatted(path.map(Path::toString).orElse("all devices")));
+            }
+        }
+        Optional<DeviceClass> others = Optional.ofNullable(classes.get(Optional.<Path>empty()));
+        return devices.stream()
+                .map(d ->
+                        d.withDeviceClass(
+                                Optional.ofNullable(classes.get(Optional.of(absolute(d.path()))))
+                                        .or(() -> others)))
+                .toList();
+    }
+
+    private static Path absolute(Path path) {
+        return path.toAbsolutePath().normalize();
     }
 
     /** The default size of each of {@code sharers} new devices on one file system. */

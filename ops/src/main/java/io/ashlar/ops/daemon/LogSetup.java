@@ -30,6 +30,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
             List.of(
                     "org.apache.ratis.client",
                     "org.apache.ratis.grpc",
+                    "org.apache.ratis.thirdparty.io.grpc.internal.ManagedChannelImpl",
                     "org.apache.ratis.server.leader",
                     "org.apache.ratis.server.RaftServer$Division",
                     "org.apache.ratis.server.impl.LeaderElection");

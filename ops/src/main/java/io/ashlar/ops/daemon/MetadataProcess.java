@@ -3,6 +3,7 @@ package io.ashlar.ops.daemon;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.metrics.Export;
 import io.ashlar.common.metrics.Metrics;
+import io.ashlar.common.metrics.Readiness;
 import io.ashlar.metadata.raft.MetadataPeer;
 import io.ashlar.metadata.raft.PeerConfig;
 import io.ashlar.metadata.raft.SharedRegistries;
@@ -36,6 +37,11 @@ public final class MetadataProcess implements AutoCloseable {
     /** Exports the metrics through JMX. */
     public void exportMetrics() {
         metrics.export();
+    }
+
+    /** Returns the check that the peer has caught up with a leader. */
+    public Readiness readiness() {
+        return peer::notReady;
     }
 
     /** The address on which the peer listens. */

@@ -5,18 +5,28 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.metrics.Export;
 import io.ashlar.common.metrics.Exporter;
+import io.ashlar.common.metrics.Readiness;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.function.Supplier;
 import javax.management.MBeanServerFactory;
 
 /**
  * Exposes a daemon's metrics. They are always exported through JMX, and are also served to
- * Prometheus over HTTP if an address is given.
+ * Prometheus over HTTP if an address is given. That address also answers liveness and readiness
+ * probes.
  */
 public final class Scraped {
+    private record Listener(Exporter exporter, Export scrapes) {}
+
     private final Optional<HostPort> address;
+    private volatile Optional<Listener> listener = Optional.empty();
+    private volatile Readiness readiness = Readiness.ALWAYS;
+
+    /** Present once the daemon has started. */
+    private volatile Optional<Runnable> registerMetrics = Optional.empty();
 
     /** Whether a Java agent has already started JMX. */
     private final boolean watched = !MBeanServerFactory.findMBeanServer(null).isEmpty();
@@ -30,6 +40,24 @@ public final class Scraped {
     }
 
     /**
+     * Starts a daemon while the probes are already answered, because a start may wait indefinitely
+     * and must not fail a liveness probe.
+     *
+     * @param waiting the reason that the readiness probe gives until {@link #serve} is called
+     * @throws StorageException if the endpoint cannot be started
+     */
+    public <T> T start(String waiting, Supplier<T> daemon) {
+        readiness = () -> Optional.of(waiting);
+        listen();
+        try {
+            return daemon.get();
+        } catch (RuntimeException e) {
+            listener.ifPresent(open -> open.scrapes().close());
+            throw e;
+        }
+    }
+
+    /**
      * Like {@link Daemon#serve}, and also serves metrics if an address is given.
      *
      * @param export registers the metrics with JMX and must be idempotent. It runs at once if an
@@ -37,34 +65,44 @@ public final class Scraped {
      * @throws StorageException if the endpoint cannot be started; the part is closed
      */
     public void serve(String name, Optional<Path> readyFile, AutoCloseable part, Runnable export) {
+        serve(name, readyFile, part, export, Readiness.ALWAYS);
+    }
+
+    /** Also answers the readiness probe with the given check. */
+    public void serve(
+            String name,
+            Optional<Path> readyFile,
+            AutoCloseable part,
+            Runnable export,
+            Readiness check) {
         if (watched) {
             export.run();
         }
-        if (address.isEmpty()) {
-            Daemon.serve(name, readyFile, part, export);
-            return;
-        }
-        Exporter exporter;
-        Export scrapes;
+        registerMetrics = Optional.of(export);
+        readiness = check;
         try {
-            exporter = exporter();
-            scrapes = listen(exporter, address.get(), export);
+            listen();
         } catch (StorageException e) {
             throw closing(part, e);
         }
-        AutoCloseable both =
-                () -> {
-                    scrapes.close();
-                    part.close();
-                };
         Daemon.serve(
                 name,
                 readyFile,
-                both,
+                () -> {
+                    listener.ifPresent(open -> open.scrapes().close());
+                    part.close();
+                },
                 () -> {
                     export.run();
-                    exporter.prepare();
+                    listener.ifPresent(open -> open.exporter().prepare());
                 });
+    }
+
+    private void listen() {
+        if (address.isPresent() && listener.isEmpty()) {
+            Exporter exporter = exporter();
+            listener = Optional.of(new Listener(exporter, listen(exporter, address.get())));
+        }
     }
 
     private static Exporter exporter() {
@@ -76,9 +114,13 @@ public final class Scraped {
                                 "--metrics needs ashlar-exporter.jar beside the other jars"));
     }
 
-    private static Export listen(Exporter exporter, HostPort address, Runnable export) {
+    private Export listen(Exporter exporter, HostPort address) {
         try {
-            return exporter.serve(address.resolve(), export);
+            return exporter.serve(
+                    address.resolve(),
+                    () -> registerMetrics.ifPresent(Runnable::run),
+                    () -> registerMetrics.isPresent(),
+                    () -> readiness.obstacle());
         } catch (IOException e) {
             throw new StorageException(
                     ErrorCode.IN_USE,

@@ -3,7 +3,9 @@ package io.ashlar.ops.daemon;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ServerId;
 import io.ashlar.common.metrics.Metrics;
+import io.ashlar.common.metrics.Readiness;
 import io.ashlar.common.time.Backoff;
 import io.ashlar.dataplane.server.ServerConfig;
 import io.ashlar.dataplane.server.StorageServer;
@@ -32,8 +34,11 @@ public final class ServerProcess implements AutoCloseable {
     private final Metrics metrics;
     private final MetadataClient client;
     private final StorageServer server;
+    private final ServerReadiness readiness;
 
-    private ServerProcess(Metrics metrics, MetadataClient client, StorageServer server) {
+    private ServerProcess(
+            Metrics metrics, MetadataClient client, StorageServer server, ServerId id) {
+        this.readiness = new ServerReadiness(id, client);
         this.metrics = metrics;
         this.client = client;
         this.server = server;
@@ -59,7 +64,7 @@ public final class ServerProcess implements AutoCloseable {
                             config.server().toString(),
                             () -> StorageServer.start(config, client, metrics),
                             delay -> LockSupport.parkNanos(delay.toNanos()));
-            return new ServerProcess(metrics, client, server);
+            return new ServerProcess(metrics, client, server, config.server());
         } catch (RuntimeException e) {
             client.close();
             metrics.close();
@@ -96,6 +101,11 @@ public final class ServerProcess implements AutoCloseable {
      */
     public CompletionStage<StorageException> replaced() {
         return server.replaced();
+    }
+
+    /** Returns the check that the server's mirrors have caught up since its start. */
+    public Readiness readiness() {
+        return readiness;
     }
 
     /** The address on which the server accepts NBD clients. */

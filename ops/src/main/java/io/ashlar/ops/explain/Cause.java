@@ -19,6 +19,9 @@ sealed interface Cause {
     /** The mirror's device has no free space for new blocks. */
     record DeviceFull(ServerId server, DeviceId device) implements Cause {}
 
+    /** The mirror's device is much slower than the others of its class. */
+    record DeviceSlow(ServerId server, DeviceId device) implements Cause {}
+
     /** The mirror is reachable, but needs a resync. */
     record Behind(ServerId server) implements Cause {}
 
@@ -30,6 +33,9 @@ sealed interface Cause {
 
     /** The volume is encrypted, and no server has its master key. */
     record Locked(MasterId master) implements Cause {}
+
+    /** The extent has fewer copies than the volume's minimum, so writes wait. */
+    record TooFewCopies() implements Cause {}
 
     /** The extent needs another mirror, but no server is able to host it. */
     record NoPlace() implements Cause {}

@@ -50,6 +50,9 @@ public final class ClusterDiagnosis {
                 all.add(Explanation.of("cluster", List.of(impact.finding(headline)), ""));
             }
         });
+        Optional.ofNullable(diagnosis.causes.get(new Cause.TooFewCopies()))
+                .ifPresent(impact ->
+                        all.add(Explanation.of("cluster", List.of(impact.waitingWrites()), "")));
         BackupDiagnosis.of(cluster.problems()).ifPresent(all::add);
         all.sort(Comparator.comparing(Explanation::urgency));
         return List.copyOf(all);
@@ -106,7 +109,12 @@ public final class ClusterDiagnosis {
                     only(server, asked, "mirrors are moving off " + server);
             // These causes are reported separately. A full device, for example, also affects
             // healthy volumes.
-            case Cause.NoPlace(), Cause.DeviceFull(_, _), Cause.Locked(_) -> Optional.empty();
+            case Cause.NoPlace(),
+                    Cause.DeviceFull(_, _),
+                    Cause.DeviceSlow(_, _),
+                    Cause.Locked(_),
+                    Cause.TooFewCopies() ->
+                    Optional.empty();
         };
     }
 
@@ -142,6 +150,18 @@ public final class ClusterDiagnosis {
                             .collect(Collectors.joining(" ")),
                     worst.todo(),
                     worst.sinceMillis());
+        }
+
+        Finding waitingWrites() {
+            Finding example = examples.values().iterator().next();
+            return new Finding(
+                    example.urgency(),
+                    "writes to "
+                            + Count.names(names().stream().sorted().toList(), "volume")
+                            + " wait: too few copies are in sync",
+                    example.why(),
+                    example.doing(),
+                    example.todo());
         }
 
         private static String phrase(Urgency urgency, List<String> names) {

@@ -103,6 +103,11 @@ public record ClusterTables(
                 && reports.stream().noneMatch(report -> report.opens(key));
     }
 
+    boolean slow(DeviceId device) {
+        return online(device)
+                && Optional.ofNullable(devices.get(device)).filter(DeviceRow::slow).isPresent();
+    }
+
     /** Whether writes to a device fail for lack of space, or soon will. */
     boolean full(DeviceId device) {
         OptionalLong free = free(device);
@@ -121,6 +126,12 @@ public record ClusterTables(
     /** Whether a mirror at this location can be read and written now. */
     boolean reachable(LocationRow location) {
         return alive(location.server()) && online(location.device());
+    }
+
+    boolean inMaintenance(ServerId server) {
+        return Optional.ofNullable(servers.get(server))
+                .filter(ServerRow::inMaintenance)
+                .isPresent();
     }
 
     boolean draining(ServerId server) {

@@ -23,11 +23,14 @@ public record History(List<NewsRow> news) {
             case Cause.ServerGone(ServerId server) -> last(NewsKind.SERVER_GONE, server, "", "");
             case Cause.DeviceFailed(ServerId server, var device) ->
                     last(NewsKind.DEVICE_FAILED, server, cluster.path(device), "");
+            case Cause.DeviceSlow(ServerId server, var device) ->
+                    last(NewsKind.DEVICE_SLOW, server, cluster.path(device), "");
             case Cause.Behind(ServerId server) -> last(NewsKind.MIRROR_LEFT, server, "", volume);
             case Cause.RolledBack(ServerId server) ->
                     last(NewsKind.DEVICE_ROLLED_BACK, server, "", "");
             case Cause.Leaving(ServerId server) -> last(NewsKind.SERVER_DRAINING, server, "", "");
-            case Cause.NoPlace(), Cause.DeviceFull(_, _), Cause.Locked(_) -> Optional.empty();
+            case Cause.NoPlace(), Cause.DeviceFull(_, _), Cause.Locked(_), Cause.TooFewCopies() ->
+                    Optional.empty();
         };
     }
 

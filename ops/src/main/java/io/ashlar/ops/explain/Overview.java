@@ -5,6 +5,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumePages;
+import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
@@ -12,7 +13,10 @@ import io.ashlar.metadata.raft.PeerState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The state of a whole cluster and its diagnosis, for {@code ashlar explain} and the console.
@@ -45,8 +49,13 @@ public record Overview(
         Answer.Status status = ask(metadata, new Query.ShowStatus(), Answer.Status.class);
         Answer.Servers servers = ask(metadata, new Query.ListServers(true), Answer.Servers.class);
         Answer.Volumes volumes =
-                new VolumePages(query -> ask(metadata, query, Answer.Volumes.class)).all(true);
-        List<VolumeRow> degraded = degraded(volumes);
+                new VolumePages(query -> ask(metadata, query, Answer.Volumes.class))
+                        .withRetained()
+                        .all(true);
+        List<VolumeRow> degraded =
+                Stream.concat(waiting(status, volumes), degraded(volumes).stream())
+                        .distinct()
+                        .toList();
         List<VolumeView> views = new ArrayList<>();
         for (VolumeRow row : degraded.subList(0, Math.min(MAX_EXAMINED, degraded.size()))) {
             // Skip a volume that was deleted in the meantime.
@@ -57,15 +66,41 @@ public record Overview(
         History history = history(metadata);
         ClusterTables cluster = ClusterTables.of(servers, status.settings()).with(history);
         List<Explanation> troubles = new ArrayList<>(ClusterDiagnosis.of(cluster, views));
+        BalanceSummary.ask(metadata)
+                .flatMap(balance -> BalanceDiagnosis.of(balance, cluster))
+                .ifPresent(troubles::add);
         GroupDiagnosis.of(status.peers(), peers.get()).ifPresent(troubles::add);
         troubles.sort(Comparator.comparing(Explanation::urgency));
         return new Overview(
                 cluster,
                 status,
                 servers,
-                volumes,
+                withoutDeleted(volumes),
                 List.copyOf(troubles),
                 Math.max(0, degraded.size() - MAX_EXAMINED));
+    }
+
+    /** Leaves out the deleted volumes, which are diagnosed because their snapshots were kept. */
+    private static Answer.Volumes withoutDeleted(Answer.Volumes all) {
+        List<VolumeRow> volumes = new ArrayList<>();
+        List<VolumeHealth> health = new ArrayList<>();
+        for (int i = 0; i < all.volumes().size(); i++) {
+            if (!all.volumes().get(i).deleted()) {
+                volumes.add(all.volumes().get(i));
+                all.healthOf(i).ifPresent(health::add);
+            }
+        }
+        return new Answer.Volumes(volumes, health, all.next());
+    }
+
+    /** Returns the volumes whose writes wait. They need not be degraded, nor the most degraded. */
+    private static Stream<VolumeRow> waiting(Answer.Status status, Answer.Volumes volumes) {
+        Set<String> names =
+                status.problems().stream()
+                        .filter(problem -> problem.kind().equals(Problem.WRITES_WAIT))
+                        .map(Problem::subject)
+                        .collect(Collectors.toSet());
+        return volumes.volumes().stream().filter(volume -> names.contains(volume.name()));
     }
 
     /** Reads the recent events; empty if the group runs a version that records none. */

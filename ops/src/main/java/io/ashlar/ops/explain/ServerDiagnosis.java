@@ -13,7 +13,12 @@ import java.util.Set;
 /** Diagnoses a server and its devices, and predicts the effect of its failure on volumes. */
 public final class ServerDiagnosis {
 
-    private static final Set<String> SERVER_PROBLEMS = Set.of(Problem.UNREACHABLE, Problem.STUCK);
+    private static final Set<String> SERVER_PROBLEMS =
+            Set.of(
+                    Problem.UNREACHABLE,
+                    Problem.STUCK,
+                    Problem.MAINTENANCE,
+                    Problem.MAINTENANCE_EXPIRED);
 
     private final ServerId server;
     private final ClusterTables cluster;
@@ -54,6 +59,15 @@ public final class ServerDiagnosis {
             cluster.devicesOf(server).stream()
                     .filter(device -> cluster.full(device.id()))
                     .forEach(device -> findings.add(full(server, device.path())));
+            cluster.devicesOf(server).stream()
+                    .filter(device -> cluster.slow(device.id()))
+                    .forEach(device ->
+                            findings.add(
+                                    slow(server, device.path())
+                                            .since(
+                                                    diagnosis.since(
+                                                            new Cause.DeviceSlow(
+                                                                    server, device.id())))));
         }
         cluster.problems().stream()
                 .filter(problem -> problem.subject().equals(server.name()))
@@ -69,7 +83,18 @@ public final class ServerDiagnosis {
                 "the device " + path + " of " + server + " is full: writes are refused",
                 "the volumes with a mirror on it have used all its space",
                 "Reads, trims and deletions still work. Writes resume when space is free.",
-                "Trim or delete volumes, or add a device or a server and drain this one.");
+                "Trim or delete volumes, or add a device or a server. The balancer then moves mirrors there; see 'ashlar balance' and 'ashlar mirror move'.");
+    }
+
+    /** The finding for a slow device, which applies to all volumes with a mirror on it. */
+    static Finding slow(ServerId server, String path) {
+        return new Finding(
+                Urgency.DEGRADED,
+                "the device " + path + " of " + server + " is slow",
+                "its latency is far above the median of its class; 'ashlar events' has the figures",
+                "Reads use other mirrors where possible. Writes still wait for it.",
+                "Check its disk. To move its mirrors away, run 'ashlar device drain %s %s'."
+                        .formatted(server, path));
     }
 
     /** Converts a problem, whose message already contains the cause and the remedy. */
@@ -89,7 +114,12 @@ public final class ServerDiagnosis {
     private Optional<Finding> session() {
         long mirrors = cluster.devicesOf(server).stream().mapToLong(this::mirrors).sum();
         if (!cluster.alive(server)) {
-            return Optional.of(gone(mirrors).since(since(new Cause.ServerGone(server))));
+            Finding down =
+                    cluster.inMaintenance(server)
+                            ? downForMaintenance(
+                                    server, Urgency.NOTICE, "it is down for maintenance")
+                            : gone(mirrors);
+            return Optional.of(down.since(since(new Cause.ServerGone(server))));
         }
         return cluster.draining(server)
                 ? Optional.of(drained(mirrors).since(since(new Cause.Leaving(server))))
@@ -118,6 +148,16 @@ public final class ServerDiagnosis {
                                 + " of downtime, its mirrors are rebuilt on other servers that have"
                                 + " space.",
                         "Restart it. Only the blocks that changed are resynced.");
+    }
+
+    /** The finding for a server that is down in maintenance mode, or for a mirror on it. */
+    static Finding downForMaintenance(ServerId server, Urgency urgency, String what) {
+        return new Finding(
+                urgency,
+                what,
+                server + " is in maintenance mode",
+                "Its mirrors are not rebuilt elsewhere. They catch up when it returns.",
+                "Start it, and run 'ashlar server maintenance exit " + server + "'.");
     }
 
     private static Finding drained(long mirrors) {
@@ -149,7 +189,7 @@ public final class ServerDiagnosis {
                 "it reported an error, or was missing when the server started",
                 mirrors == 0
                         ? "It no longer holds any mirrors."
-                        : "After "
+                        : (cluster.inMaintenance(server) ? "After the maintenance and " : "After ")
                                 + after()
                                 + ", its "
                                 + Count.of(mirrors, "mirror")

@@ -27,6 +27,7 @@ public final class VolumeDiagnosis {
     private final ClusterTables cluster;
     private final Map<Cause, Extents> causes = new LinkedHashMap<>();
     private int fewest = Integer.MAX_VALUE;
+    private int fewestCopies = Integer.MAX_VALUE;
 
     private VolumeDiagnosis(VolumeView view, ClusterTables cluster) {
         this.view = view;
@@ -73,9 +74,20 @@ public final class VolumeDiagnosis {
 
     private void examine(ExtentRow extent) {
         int wanted = view.volume().policy().mirrors();
-        int usable = (int) extent.current().stream().filter(this::reachable).count();
+        int usable = usableServers(extent).size();
         fewest = Math.min(fewest, usable);
         Urgency urgency = urgency(usable, wanted);
+        int copies =
+                (int)
+                        extent.current().stream()
+                                .filter(this::reachable)
+                                .map(mirror -> location(mirror).server())
+                                .distinct()
+                                .count();
+        fewestCopies = Math.min(fewestCopies, copies);
+        if (copies > 0 && copies < minCopies()) {
+            addCause(new Cause.TooFewCopies(), Urgency.STOPPED);
+        }
         for (MirrorId mirror : extent.mirrors()) {
             // If I/O is blocked, only an in-sync mirror can unblock it, because only those have all
             // acknowledged writes. The other mirrors are less urgent.
@@ -90,6 +102,11 @@ public final class VolumeDiagnosis {
         }
         for (MirrorId mirror : extent.mirrors()) {
             LocationRow location = location(mirror);
+            if (cluster.reachable(location) && cluster.slow(location.device())) {
+                addCause(
+                        new Cause.DeviceSlow(location.server(), location.device()),
+                        Urgency.DEGRADED);
+            }
             if (cluster.alive(location.server()) && cluster.full(location.device())) {
                 addCause(
                         new Cause.DeviceFull(location.server(), location.device()),
@@ -99,6 +116,21 @@ public final class VolumeDiagnosis {
         if (extent.mirrors().size() - extent.retiring().size() < wanted) {
             addCause(new Cause.NoPlace(), urgency);
         }
+    }
+
+    private int minCopies() {
+        return view.volume().policy().minCopies();
+    }
+
+    /**
+     * Returns the servers with a reachable in-sync mirror. During a move, one server may have two.
+     */
+    private List<ServerId> usableServers(ExtentRow extent) {
+        return extent.current().stream()
+                .filter(this::reachable)
+                .map(mirror -> location(mirror).server())
+                .distinct()
+                .toList();
     }
 
     private static Urgency urgency(int usable, int wanted) {
@@ -165,6 +197,17 @@ public final class VolumeDiagnosis {
                 .filter(problem -> problem.subject().equals(view.volume().name()))
                 .map(VolumeDiagnosis::schedule)
                 .forEach(findings::add);
+        cluster.problems().stream()
+                .filter(problem -> problem.kind().equals(Problem.UNREADABLE))
+                .filter(problem -> problem.subject().equals(view.volume().name()))
+                .forEach(problem ->
+                        findings.add(
+                                new Finding(
+                                        Urgency.AT_RISK,
+                                        "a block is unreadable",
+                                        problem.message(),
+                                        "Reads of that block fail.",
+                                        "")));
         findings.addAll(BackupDiagnosis.of(cluster.problems(), view.volume().name()));
         return findings;
     }
@@ -208,9 +251,9 @@ public final class VolumeDiagnosis {
         }
         Set<ServerId> last = new TreeSet<>();
         for (ExtentRow extent : view.extents()) {
-            List<MirrorId> usable = extent.current().stream().filter(this::reachable).toList();
+            List<ServerId> usable = usableServers(extent);
             if (usable.size() == 1) {
-                last.add(location(usable.getFirst()).server());
+                last.add(usable.getFirst());
             }
         }
         if (!last.isEmpty()) {
@@ -219,7 +262,15 @@ public final class VolumeDiagnosis {
                     + " failed now, the volume would stop: no other server has all acknowledged"
                     + " writes.";
         }
-        return "The volume tolerates the failure of " + Count.of(fewest - 1, "more server") + ".";
+        String tolerates =
+                "The volume tolerates the failure of " + Count.of(fewest - 1, "more server") + ".";
+        if (minCopies() == 1 || fewestCopies < minCopies()) {
+            return tolerates;
+        }
+        return tolerates
+                + " Writes would wait after the failure of "
+                + Count.of(fewestCopies - minCopies() + 1, "server")
+                + ".";
     }
 
     private Finding dated(Cause cause, Extents extents) {
@@ -234,6 +285,9 @@ public final class VolumeDiagnosis {
                         ? ""
                         : " (" + extents.count + " of " + view.extents().size() + " extents)";
         return switch (cause) {
+            case Cause.ServerGone(ServerId server) when cluster.inMaintenance(server) ->
+                    ServerDiagnosis.downForMaintenance(
+                            server, extents.worst, missing(server, stopped) + where);
             case Cause.ServerGone(ServerId server) ->
                     new Finding(
                             extents.worst,
@@ -253,6 +307,8 @@ public final class VolumeDiagnosis {
                                     + (stopped ? " " + lastResort() : ""));
             case Cause.DeviceFull(ServerId server, var device) ->
                     ServerDiagnosis.full(server, cluster.path(device));
+            case Cause.DeviceSlow(ServerId server, var device) ->
+                    ServerDiagnosis.slow(server, cluster.path(device));
             case Cause.Behind(ServerId server) ->
                     new Finding(
                             extents.worst,
@@ -291,6 +347,19 @@ public final class VolumeDiagnosis {
                                     .formatted(master.name(), master.print()),
                             "No data is lost as long as a copy of that master key exists.",
                             "Add it to the servers' --master-key file, and reload the servers.");
+            case Cause.TooFewCopies() ->
+                    new Finding(
+                            Urgency.STOPPED,
+                            "writes wait: %d of the %d required copies %s in sync%s"
+                                    .formatted(
+                                            fewestCopies,
+                                            minCopies(),
+                                            fewestCopies == 1 ? "is" : "are",
+                                            where),
+                            "--min-copies forbids acknowledging a write on fewer copies",
+                            "Reads continue. Writes resume when enough mirrors are in sync.",
+                            "Bring back the missing mirrors, or accept the risk with 'ashlar volume set %s --min-copies %d'."
+                                    .formatted(view.volume().name(), fewestCopies));
             case Cause.NoPlace() ->
                     new Finding(
                             extents.worst,
@@ -352,11 +421,18 @@ public final class VolumeDiagnosis {
         if (isRetiring(gone)) {
             return "A replacement mirror is being built on another server.";
         }
+        if (cluster.inMaintenance(gone)) {
+            return "The mirror is not rebuilt while " + gone + " is in maintenance mode.";
+        }
         boolean elsewhere =
                 cluster.servers().keySet().stream()
                         .filter(server -> !server.equals(gone) && cluster.alive(server))
                         .anyMatch(server -> !holdsAll(server));
-        String after = Count.duration(cluster.settings().repairAfter());
+        String after =
+                Count.duration(
+                        fewest == 1
+                                ? cluster.settings().urgentRepairAfter()
+                                : cluster.settings().repairAfter());
         return elsewhere
                 ? "If this lasts " + after + ", the mirror is rebuilt on another server."
                 : "The mirror cannot be rebuilt elsewhere: every other live server already has"

@@ -98,13 +98,39 @@ public record EventsReport(List<Event> events) implements Report {
             case SERVER_RETURNED -> row.server() + " is back";
             case SERVER_DRAINING -> row.server() + " is being drained";
             case SERVER_UNDRAINED -> row.server() + " may hold mirrors again";
+            case MAINTENANCE_ENTERED ->
+                    row.server()
+                            + " is in maintenance mode until "
+                            + Instant.ofEpochSecond(row.count() / 1000);
+            case MAINTENANCE_EXITED -> row.server() + " left maintenance mode";
+            case MAINTENANCE_EXPIRED -> "the maintenance mode of " + row.server() + " expired";
             case SERVER_REMOVED -> row.server() + " was removed";
             case DEVICE_ADDED -> device + " was added";
+            case DEVICE_SLOW -> device + " is slow: " + row.text();
+            case DEVICE_NO_LONGER_SLOW -> device + " is no longer slow";
             case DEVICE_FAILED -> device + " failed";
             case DEVICE_RETURNED -> device + " is online again";
             case DEVICE_ROLLED_BACK ->
                     "%s was rolled back to an older state: %d of its mirrors are not trusted"
                             .formatted(device, row.count());
+            case DEVICE_DRAINING -> device + " is being drained";
+            case DEVICE_UNDRAINED -> device + " may hold mirrors again";
+            case MIRROR_MOVED ->
+                    "a mirror of extent %d of volume %s moved from %s to %s:%s"
+                            .formatted(
+                                    row.count(),
+                                    row.volume(),
+                                    row.text(),
+                                    row.server(),
+                                    row.other());
+            case MOVE_CANCELLED ->
+                    "the move of a mirror of extent %d of volume %s from %s to %s:%s was cancelled"
+                            .formatted(
+                                    row.count(),
+                                    row.volume(),
+                                    row.text(),
+                                    row.server(),
+                                    row.other());
             case DEVICE_REMOVED -> device + " was removed";
             case SETTINGS_CHANGED -> "the cluster's settings were changed";
             case UNKNOWN -> "an event that this version does not know";

@@ -76,7 +76,7 @@ public record RebuildReport(
 
     private String end() {
         if (!written.isEmpty()) {
-            return "The tables are in %s; 'ashlar metadata import' creates a metadata peer from them."
+            return "The tables are in %s; 'ashlar metadata import' creates a metadata peer from them.%nThe balancer is off in them: restore any device classes and strict zones, then run 'ashlar settings --balancer on'."
                     .formatted(written);
         }
         return open()

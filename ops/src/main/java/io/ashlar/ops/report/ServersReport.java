@@ -2,10 +2,13 @@ package io.ashlar.ops.report;
 
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.MaintenanceWindow;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.Usage;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,6 +34,7 @@ public record ServersReport(List<Server> servers, List<Warning> problems) implem
      * @param mirrors the number of mirrors on its devices
      * @param version its software version, if reported
      * @param unreached the live servers that it cannot reach
+     * @param maintenance its maintenance window, if it has one
      */
     public record Server(
             String name,
@@ -42,7 +46,51 @@ public record ServersReport(List<Server> servers, List<Warning> problems) implem
             boolean draining,
             long mirrors,
             Optional<String> version,
-            List<Unreached> unreached) {}
+            List<Unreached> unreached,
+            Optional<Maintenance> maintenance) {
+        /** Creates a server that is not in maintenance mode. */
+        public Server(
+                String name,
+                String zone,
+                String state,
+                String peer,
+                String nbd,
+                List<Device> devices,
+                boolean draining,
+                long mirrors,
+                Optional<String> version,
+                List<Unreached> unreached) {
+            this(
+                    name,
+                    zone,
+                    state,
+                    peer,
+                    nbd,
+                    devices,
+                    draining,
+                    mirrors,
+                    version,
+                    unreached,
+                    Optional.empty());
+        }
+    }
+
+    /**
+     * A maintenance window. Times are in ISO 8601 format.
+     *
+     * @param expired whether it ran out before an operator ended it
+     */
+    public record Maintenance(String since, String until, boolean expired) {
+        /** Converts a row's window. */
+        public static Maintenance of(MaintenanceWindow window) {
+            return new Maintenance(
+                    time(window.sinceMillis()), time(window.untilMillis()), window.expired());
+        }
+
+        private static String time(long millis) {
+            return Instant.ofEpochSecond(millis / 1000).toString();
+        }
+    }
 
     /**
      * A live server that another server cannot reach.
@@ -61,6 +109,7 @@ public record ServersReport(List<Server> servers, List<Warning> problems) implem
      * @param placed the total provisioned size of its mirrors in bytes
      * @param used the used bytes, if reported
      * @param free the free bytes, if reported
+     * @param deviceClass its class, if it has one
      */
     public record Device(
             String id,
@@ -70,7 +119,22 @@ public record ServersReport(List<Server> servers, List<Warning> problems) implem
             long mirrors,
             long placed,
             Optional<Long> used,
-            Optional<Long> free) {}
+            Optional<Long> free,
+            Optional<String> deviceClass) {
+
+        /** Creates a device without a class. */
+        public Device(
+                String id,
+                String path,
+                long capacity,
+                String state,
+                long mirrors,
+                long placed,
+                Optional<Long> used,
+                Optional<Long> free) {
+            this(id, path, capacity, state, mirrors, placed, used, free, Optional.empty());
+        }
+    }
 
     /** Builds the report from the metadata group's answer. */
     public static ServersReport of(Answer.Servers answer) {
@@ -111,7 +175,8 @@ public record ServersReport(List<Server> servers, List<Warning> problems) implem
                 report.unreached().stream()
                         .map(u ->
                                 new Unreached(u.server().name(), u.since().toSeconds(), u.reason()))
-                        .toList());
+                        .toList(),
+                row.maintenance().map(Maintenance::of));
     }
 
     private static Device device(DeviceRow row, Usage usage, ServerReport report) {
@@ -125,7 +190,8 @@ public record ServersReport(List<Server> servers, List<Warning> problems) implem
                 usage.mirrors(),
                 usage.bytes(),
                 space.map(ServerReport.DeviceSpace::usedBytes),
-                space.map(ServerReport.DeviceSpace::freeBytes));
+                space.map(ServerReport.DeviceSpace::freeBytes),
+                row.deviceClass().map(DeviceClass::name));
     }
 
     @Override
@@ -136,7 +202,7 @@ public record ServersReport(List<Server> servers, List<Warning> problems) implem
         for (Server s : servers) {
             table.row(
                     s.name,
-                    s.draining ? s.state + " draining" : s.state,
+                    state(s),
                     s.zone,
                     s.peer,
                     s.nbd,
@@ -149,8 +215,23 @@ public record ServersReport(List<Server> servers, List<Warning> problems) implem
         return table + Warning.text(problems);
     }
 
+    private static String state(Server s) {
+        return s.state
+                + (s.draining ? " draining" : "")
+                + (s.maintenance.filter(window -> !window.expired).isPresent()
+                        ? " maintenance"
+                        : "");
+    }
+
     private static String described(Device d) {
         String used = d.used.map(bytes -> ", " + new ByteSize(bytes) + " used").orElse("");
-        return d.path + " (" + new ByteSize(d.capacity) + " " + d.state + used + ")";
+        return d.path
+                + " ("
+                + new ByteSize(d.capacity)
+                + " "
+                + d.deviceClass.map(name -> name + " ").orElse("")
+                + d.state
+                + used
+                + ")";
     }
 }

@@ -3,7 +3,10 @@ package io.ashlar.ops.report;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.ops.explain.BalanceSummary;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -18,6 +21,7 @@ import java.util.stream.Collectors;
  * @param metadataPeers the state that each peer reports; omitted if the peers were not queried
  * @param volumesDegraded the number of volumes with too few in-sync mirrors
  * @param problems warnings, which name only the first few degraded volumes
+ * @param balancer the state of the balancer; omitted if the metadata leader has none
  */
 public record StatusReport(
         String cluster,
@@ -33,8 +37,65 @@ public record StatusReport(
         long repairAfterSeconds,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<PeerReport> metadataPeers,
         int volumesDegraded,
-        List<Warning> problems)
+        List<Warning> problems,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<BalanceSummary> balancer)
         implements Report {
+
+    /** Creates a report without the balancer's state. */
+    public StatusReport(
+            String cluster,
+            List<String> peers,
+            String leader,
+            long appliedIndex,
+            int volumes,
+            int servers,
+            int serversAlive,
+            int extentsBelowPolicy,
+            int extentsMoving,
+            long copyBytesPerSecond,
+            long repairAfterSeconds,
+            List<PeerReport> metadataPeers,
+            int volumesDegraded,
+            List<Warning> problems) {
+        this(
+                cluster,
+                peers,
+                leader,
+                appliedIndex,
+                volumes,
+                servers,
+                serversAlive,
+                extentsBelowPolicy,
+                extentsMoving,
+                copyBytesPerSecond,
+                repairAfterSeconds,
+                metadataPeers,
+                volumesDegraded,
+                problems,
+                Optional.empty());
+    }
+
+    /** Returns a copy with the balancer's state and problems. */
+    public StatusReport with(Optional<Answer.Balance> balance) {
+        List<Warning> all = new ArrayList<>(problems);
+        balance.ifPresent(known -> all.addAll(Warning.of(known.problems())));
+        return new StatusReport(
+                cluster,
+                peers,
+                leader,
+                appliedIndex,
+                volumes,
+                servers,
+                serversAlive,
+                extentsBelowPolicy,
+                extentsMoving,
+                copyBytesPerSecond,
+                repairAfterSeconds,
+                metadataPeers,
+                volumesDegraded,
+                all,
+                balance.map(BalanceSummary::of));
+    }
 
     /** Builds the report from the metadata group's answer. */
     public static StatusReport of(Answer.Status status) {
@@ -89,6 +150,9 @@ public record StatusReport(
                         copyBytesPerSecond == 0
                                 ? "without a cluster limit"
                                 : "at most " + new ByteSize(copyBytesPerSecond) + "/s in total",
-                        Warning.text(problems));
+                        balancer.filter(summary -> !summary.idle())
+                                        .map(summary -> "\nbalancer  " + summary.text())
+                                        .orElse("")
+                                + Warning.text(problems));
     }
 }

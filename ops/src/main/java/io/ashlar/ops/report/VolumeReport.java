@@ -4,15 +4,18 @@ import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.PublishedName;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.OverrideRecord;
+import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeLimits;
@@ -43,6 +46,12 @@ import java.util.stream.Collectors;
  *     console
  * @param backupSchedules the volume's backup schedules; filled in only for {@code volume show} and
  *     the console
+ * @param deviceClass the class of the devices that may store its mirrors; empty for any
+ * @param strictZones whether the mirrors of an extent must be in distinct zones
+ * @param minCopies the number of in-sync mirrors below which writes wait
+ * @param publications the nodes that may use the volume; empty if any client may
+ * @param readOnlyNotEnforcedBy the live servers that would accept writes from a read-only node;
+ *     filled in only for {@code volume show}
  */
 public record VolumeReport(
         String name,
@@ -60,10 +69,15 @@ public record VolumeReport(
         Optional<String> origin,
         Optional<String> masterKey,
         Optional<LastBackup> lastBackup,
-        List<BackupSchedule> backupSchedules)
+        List<BackupSchedule> backupSchedules,
+        Optional<String> deviceClass,
+        boolean strictZones,
+        int minCopies,
+        List<Publication> publications,
+        List<String> readOnlyNotEnforcedBy)
         implements Report {
 
-    /** Creates a report without backup information. */
+    /** Creates a report without backup information or placement rules. */
     public VolumeReport(
             String name,
             long id,
@@ -95,8 +109,16 @@ public record VolumeReport(
                 origin,
                 masterKey,
                 Optional.empty(),
+                List.of(),
+                Optional.empty(),
+                false,
+                1,
+                List.of(),
                 List.of());
     }
+
+    /** A node that may use the volume, and the NBD export name that it attaches. */
+    public record Publication(String node, String export, boolean readOnly) {}
 
     /**
      * A schedule that backs up this volume.
@@ -198,7 +220,57 @@ public record VolumeReport(
                 SnapshotsReport.of(view, Instant.now()).snapshots(),
                 Limits.of(volume.policy().limits()),
                 Optional.empty(),
-                volume.policy().key().map(key -> key.master().name()));
+                volume.policy().key().map(key -> key.master().name()),
+                Optional.empty(),
+                List.of(),
+                volume.policy().deviceClass().map(DeviceClass::name),
+                volume.policy().strictZones(),
+                volume.policy().minCopies(),
+                volume.publications().rows().stream()
+                        .map(row ->
+                                new Publication(
+                                        row.node(),
+                                        new PublishedName(volume.name(), row.number()).toString(),
+                                        row.readOnly()))
+                        .toList(),
+                List.of());
+    }
+
+    /** A copy that names the servers which do not enforce the volume's read-only publications. */
+    public VolumeReport withEnforcement(MetadataClient metadata) {
+        if (publications.stream().noneMatch(Publication::readOnly)) {
+            return this;
+        }
+        Answer.Servers servers =
+                switch (metadata.ask(new Query.ListServers(true))) {
+                    case Answer.Servers found -> found;
+                    case Answer.Rejected no -> throw new StorageException(no.code(), no.message());
+                    case Answer other ->
+                            throw new IllegalStateException(
+                                    "unexpected answer to ListServers: " + other);
+                };
+        return new VolumeReport(
+                name,
+                id,
+                size,
+                extentSize,
+                minInSync,
+                coordinator,
+                epoch,
+                uris,
+                extents,
+                mirrors,
+                snapshots,
+                limits,
+                origin,
+                masterKey,
+                lastBackup,
+                backupSchedules,
+                deviceClass,
+                strictZones,
+                minCopies,
+                publications,
+                servers.below(ServerReport.READ_ONLY_PUBLICATIONS));
     }
 
     /** A copy that names the clone's parent snapshot. */
@@ -219,7 +291,12 @@ public record VolumeReport(
                 Optional.of(snapshot),
                 masterKey,
                 lastBackup,
-                backupSchedules);
+                backupSchedules,
+                deviceClass,
+                strictZones,
+                minCopies,
+                publications,
+                readOnlyNotEnforcedBy);
     }
 
     /**
@@ -259,7 +336,12 @@ public record VolumeReport(
                                         job.task().store(),
                                         job.recurrence().every().toString(),
                                         job.state().failure()))
-                        .toList());
+                        .toList(),
+                deviceClass,
+                strictZones,
+                minCopies,
+                publications,
+                readOnlyNotEnforcedBy);
     }
 
     private static List<String> uris(VolumeView view) {
@@ -380,12 +462,41 @@ public record VolumeReport(
         """
                         .formatted(volume, sets, places, String.join("\n", uris), decisions())
                 + origin.map(from -> "\n\nclone of\n" + from).orElse("")
+                + published()
+                + rules()
                 + limits.map(set -> "\n\nlimit for all clients\n" + set.text()).orElse("")
                 + masterKey.map(key -> "\n\nencrypted\nmaster key " + key).orElse("")
                 + backups()
                 + (snapshots.isEmpty()
                         ? ""
                         : "\n\nsnapshots\n" + new SnapshotsReport(snapshots).text());
+    }
+
+    private String published() {
+        if (publications.isEmpty()) {
+            return "";
+        }
+        TextTable table = new TextTable("NODE", "EXPORT", "ACCESS");
+        publications.forEach(
+                row -> table.row(row.node, row.export, row.readOnly ? "read-only" : "read-write"));
+        return "\n\npublished to\n"
+                + table
+                + (readOnlyNotEnforcedBy.isEmpty()
+                        ? ""
+                        : "\nwarning: these servers do not enforce read-only access until they are upgraded: "
+                                + String.join(", ", readOnlyNotEnforcedBy));
+    }
+
+    private String rules() {
+        List<String> rules = new ArrayList<>();
+        deviceClass.ifPresent(name -> rules.add("device class " + name));
+        if (strictZones) {
+            rules.add("strict zones");
+        }
+        if (minCopies > 1) {
+            rules.add("writes wait below " + minCopies + " copies");
+        }
+        return rules.isEmpty() ? "" : "\n\nrules for mirrors\n" + String.join(", ", rules);
     }
 
     private String backups() {

@@ -301,7 +301,9 @@ public final class Rebuild {
                 }
             }
         }
+        // The volumes' device classes and zone rules are lost, and the balancer would ignore them.
         return ClusterRow.UNFORMED
+                .withBalancerEnabled(false)
                 .withId(new ClusterId(inventory.cluster()))
                 .withNext(new Counters(volume + 1, extent + 1, mirror + 1));
     }

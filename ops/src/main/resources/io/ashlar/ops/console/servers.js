@@ -34,6 +34,9 @@ function row(server, device, index) {
 
 function state(server, span) {
   const gone = server.state !== 'alive';
+  if (server.maintenance && !server.maintenance.expired) {
+    return element('td.notice', { ...span, title: `until ${server.maintenance.until}` }, gone ? 'down, maintenance' : 'maintenance');
+  }
   const word = gone ? 'down' : server.draining ? 'draining' : 'alive';
   return element(`td.${gone ? 'degraded' : server.draining ? 'notice' : 'healthy'}`, span, word);
 }

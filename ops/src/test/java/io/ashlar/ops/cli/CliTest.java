@@ -19,6 +19,7 @@ import io.ashlar.metadata.api.Command.OfferedDevice;
 import io.ashlar.metadata.api.Command.RegisterServer;
 import io.ashlar.metadata.api.Command.RemoveMember;
 import io.ashlar.metadata.api.Command.ReportDevice;
+import io.ashlar.metadata.api.Command.ReturnServer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.model.ExtentRow;
@@ -160,6 +161,37 @@ class CliTest {
 
         assertEquals(3, status.get("serversAlive").asInt());
         assertEquals("catalog", status.get("leader").asText());
+    }
+
+    @Test
+    void takesOneServerOfAVolumeThroughMaintenance() throws Exception {
+        run("volume", "create", "demo", "--size", "1GiB", "--mirrors", "3");
+
+        assertEquals(
+                0, run("server", "maintenance", "enter", "server-2", "--for", "30min"), () -> err);
+        assertEquals(
+                "server-2 is in maintenance mode until 1970-01-01T00:30:01Z and can be stopped",
+                out.strip());
+        assertEquals(1, run("server", "maintenance", "enter", "server-3"));
+        assertTrue(err.contains("volume 'demo' would keep 1 of 3 copies"), err);
+        assertEquals("maintenance", json("status", "-o", "json").at("/problems/0/kind").asText());
+        assertEquals(
+                "1970-01-01T00:30:01Z",
+                json("server", "list", "-o", "json").at("/servers/1/maintenance/until").asText());
+
+        catalog.submit(new ExpireServer(new ServerId("server-2"), 2));
+        run("server", "list");
+        assertTrue(out.contains("expired maintenance"), out);
+        run("explain", "demo");
+        assertTrue(out.contains("not rebuilt elsewhere"), out);
+
+        catalog.submit(new ReturnServer(new ServerId("server-2"), 2));
+        assertTrue(
+                json("server", "maintenance", "exit", "server-2", "-o", "json")
+                        .get("inSync")
+                        .asBoolean());
+        assertEquals(0, run("server", "maintenance", "enter", "server-3"), () -> err);
+        assertEquals(0, run("server", "maintenance", "enter", "server-1", "--force"), () -> err);
     }
 
     @Test

@@ -25,8 +25,8 @@ class KubernetesFilesTest {
 
     private static List<Map<?, ?>> objects() throws IOException {
         List<Map<?, ?>> all = new ArrayList<>();
-        try (Stream<Path> files = Files.list(FILES)) {
-            for (Path file : files.sorted().toList()) {
+        try (Stream<Path> files = Files.walk(FILES)) {
+            for (Path file : files.filter(KubernetesFilesTest::isManifest).sorted().toList()) {
                 Yaml yaml = new Yaml(new SafeConstructor(new LoaderOptions()));
                 StreamSupport.stream(yaml.loadAll(Files.readString(file)).spliterator(), false)
                         .map(object -> (Map<?, ?>) object)
@@ -34,6 +34,10 @@ class KubernetesFilesTest {
             }
         }
         return all;
+    }
+
+    private static boolean isManifest(Path file) {
+        return file.toString().endsWith(".yaml") && !file.startsWith(FILES.resolve("chart"));
     }
 
     /** Finds all container definitions, at any depth. */

@@ -22,7 +22,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 /**
  * Generates {@code ops/docs/options.md} from the picocli model and the launcher's header comment.
  */
-final class OptionsPage {
+public final class OptionsPage {
 
     private static final String HEAD =
             """
@@ -61,7 +61,7 @@ final class OptionsPage {
     }
 
     /** Returns the whole command tree, without variable interpolation in its descriptions. */
-    static CommandLine ashlar() {
+    public static CommandLine ashlar() {
         PrintWriter nowhere = new PrintWriter(new StringWriter());
         return Ashlar.commandLine(
                         (group, tls) -> {

@@ -39,6 +39,11 @@ class PagesTest {
     private static final Pattern COMMAND = Pattern.compile("^\\s*(?:[\\w/]*/)?ashlar (.*)");
 
     private static final Pattern ASHLAR = Pattern.compile("(?:^|[\\s/=(])ashlar( .*)");
+
+    /** A Kubernetes tool and its arguments, in which "ashlar" is a release or a namespace. */
+    private static final Pattern KUBERNETES_TOOL =
+            Pattern.compile("^\\s*(?:helm|kubectl) .*?(?: -- |$)");
+
     private static final Pattern OPTION = Pattern.compile("(?<!\\S)(--[a-z][a-z-]+)");
 
     /** A path in the repository. "ops/sec" is a unit in qemu-io's output. */
@@ -128,7 +133,7 @@ class PagesTest {
     void commandsAndTheirOptionsExist() {
         CommandLine ashlar = OptionsPage.ashlar();
         eachLineOfCode((page, line) -> {
-            for (String words : groups(ASHLAR, line)) {
+            for (String words : groups(ASHLAR, KUBERNETES_TOOL.matcher(line).replaceFirst(""))) {
                 checkCommand(page, ashlar, words.strip());
             }
         });

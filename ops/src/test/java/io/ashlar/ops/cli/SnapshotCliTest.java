@@ -2,6 +2,7 @@ package io.ashlar.ops.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -19,12 +20,16 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.UnreadableRange;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.cli.session.Confirmation;
 import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.explain.Overview;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
@@ -189,6 +194,42 @@ class SnapshotCliTest implements MetadataClient {
     }
 
     @Test
+    void theMirrorsOfKeptSnapshotsCanBeExplainedAndOverridden() throws Exception {
+        assertEquals(0, run("snapshot", "create", "data@a"), () -> err);
+        VolumeView view = ((Answer.Volume) catalog.ask(new Query.ShowVolume("data"))).view();
+        String mirror = Long.toString(view.extents().getFirst().mirrors().getFirst().value());
+        assertEquals(0, run("volume", "delete", "data", "--force", "--keep-snapshots"), () -> err);
+
+        assertEquals(
+                1,
+                run(
+                        "volume",
+                        "override",
+                        "data",
+                        "--mirror",
+                        mirror,
+                        "--reason",
+                        "lost",
+                        "--accept-loss"));
+        assertTrue(err.contains("is already the only one in sync"), err);
+        assertEquals(0, run("explain", "data"), () -> err);
+        assertEquals(1, run("volume", "show", "data"));
+        assertEquals(List.of("data@a"), names("volume", "show", "data", "--deleted", "-o", "json"));
+    }
+
+    @Test
+    void theOverviewExplainsKeptSnapshotsThatAreAtRisk() {
+        assertEquals(0, run("snapshot", "create", "data@a"), () -> err);
+        assertEquals(0, run("volume", "delete", "data", "--force", "--keep-snapshots"), () -> err);
+        catalog.submit(new Command.ExpireServer(SERVER, 7));
+
+        Overview overview = Overview.ask(catalog, List::of);
+
+        assertTrue(overview.troubles().toString().contains("data"), overview.troubles()::toString);
+        assertTrue(overview.volumes().volumes().stream().noneMatch(VolumeRow::deleted));
+    }
+
+    @Test
     void aCloneNamesItsOrigin() throws Exception {
         assertEquals(0, run("snapshot", "create", "data@a"), () -> err);
         assertEquals(0, run("snapshot", "clone", "data@a", "trial"), () -> err);
@@ -196,6 +237,60 @@ class SnapshotCliTest implements MetadataClient {
         assertTrue(out.contains("\nclone of\ndata@a"), out);
         assertEquals(0, run("volume", "show", "data", "-o", "json"), () -> err);
         assertTrue(new ObjectMapper().readTree(out).get("origin").isNull(), out);
+    }
+
+    @Test
+    void listsTheDeletedSnapshotsThatClonesKeep() throws Exception {
+        assertEquals(0, run("snapshot", "create", "data@a", "log@a"), () -> err);
+        assertEquals(0, run("snapshot", "clone", "data@a", "one"), () -> err);
+        assertEquals(0, run("snapshot", "clone", "data@a", "two"), () -> err);
+        assertEquals(0, run("snapshot", "clone", "log@a", "other"), () -> err);
+        assertEquals(0, run("snapshot", "create", "two@b"), () -> err);
+        assertEquals(0, run("snapshot", "clone", "two@b", "three"), () -> err);
+        assertEquals(0, run("snapshot", "delete", "data@a", "--yes"), () -> err);
+        assertEquals(0, run("volume", "delete", "two", "--force", "--snapshots"), () -> err);
+
+        assertEquals(0, run("snapshot", "list", "--deleted"), () -> err);
+        assertEquals(
+                """
+                DELETED SNAPSHOT SIZE VOLUME USED BY
+                data@a 2GiB exists one, two@b (deleted)
+                two@b 2GiB deleted three
+                """,
+                out.replaceAll(" +", " "));
+        assertEquals(List.of("two@b"), names("snapshot", "list", "two", "--deleted", "-o", "json"));
+    }
+
+    @Test
+    void flattenSucceedsOnlyOnceTheCloneHasNoParent() throws Exception {
+        assertEquals(0, run("snapshot", "create", "data@a"), () -> err);
+        assertEquals(0, run("snapshot", "clone", "data@a", "trial"), () -> err);
+        assertEquals(0, run("snapshot", "create", "trial@early"), () -> err);
+        assertEquals(0, run("volume", "flatten", "trial", "--no-wait", "-o", "json"), () -> err);
+        assertFalse(new ObjectMapper().readTree(out).get("flattened").asBoolean(true), out);
+        assertNotEquals(0, run("volume", "flatten", "trial", "--timeout", "0"));
+        assertTrue(err.contains("continues in the background"), err);
+
+        VolumeRow trial =
+                ((Answer.Volume) catalog.ask(new Query.ShowVolume("trial"))).view().volume();
+
+        UnreadableRange range = new UnreadableRange(trial.id(), 0, 1 << 20, true);
+        catalog.ask(
+                new Query.Heartbeat(
+                        SERVER, 7, ABLE.withLoad(ServerLoad.NONE.withUnreadable(List.of(range)))));
+        heard = false; // no later heartbeat replaces this one
+        assertNotEquals(0, run("volume", "flatten", "trial", "--timeout", "0"));
+        assertTrue(err.contains("the flatten of volume 'trial' cannot finish"), err);
+
+        catalog.submit(new Command.OriginCopied(trial.id(), trial.lease().epoch()));
+        assertEquals(0, run("volume", "flatten", "trial"), () -> err);
+        assertEquals(
+                """
+                volume 'trial' does not depend on a parent snapshot
+                its earlier snapshots keep the parent until they are deleted: early
+                """,
+                out);
+        assertNotEquals(0, run("volume", "flatten", "missing"));
     }
 
     @Test

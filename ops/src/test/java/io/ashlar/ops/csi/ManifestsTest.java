@@ -18,12 +18,12 @@ class ManifestsTest {
 
     private static final Pattern NEW_NAMESPACE =
             Pattern.compile("kind: Namespace\nmetadata:\n  name: (\\S+)");
-    private static final Pattern IN_NAMESPACE = Pattern.compile("\n  namespace: (\\S+)");
+    private static final Pattern IN_NAMESPACE = Pattern.compile("\n  namespace: \"?([^\"\\s]+)");
 
     private static List<String> resources() throws IOException {
         try (Stream<Path> files = Files.list(Path.of("kubernetes"))) {
             StringBuilder all = new StringBuilder();
-            for (Path file : files.sorted().toList()) {
+            for (Path file : files.filter(f -> f.toString().endsWith(".yaml")).sorted().toList()) {
                 all.append(Files.readString(file)).append("---\n");
             }
             return List.of(all.toString().split("(?m)^---\n"));

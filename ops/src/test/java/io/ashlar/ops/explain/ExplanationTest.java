@@ -16,6 +16,8 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
@@ -118,7 +120,7 @@ class ExplanationTest {
         assertEquals(Urgency.AT_RISK, volume().urgency());
         Finding finding = volume().findings().getFirst();
         assertTrue(finding.what().contains(gone.name()), finding.what());
-        assertTrue(finding.doing().contains("10 minutes"), finding.doing());
+        assertTrue(finding.doing().contains("1 minute"), finding.doing());
         assertTrue(volume().outlook().contains(holderOf(0).name()), volume().outlook());
     }
 
@@ -316,5 +318,48 @@ class ExplanationTest {
         Explanation one = ServerDiagnosis.of(third, cluster(), List.of(view()));
         assertEquals(Urgency.HEALTHY, one.urgency());
         assertEquals("It holds no mirrors and can be stopped safely.", one.outlook());
+    }
+
+    @Test
+    void saysThatWritesWaitBelowTheMinimumOfCopies() {
+        for (int i = 1; i <= 3; i++) {
+            catalog.ask(
+                    new Query.Heartbeat(
+                            server(i), i, ServerReport.NONE.withAbilities(ServerReport.ABILITIES)));
+        }
+        VolumePolicy policy = view().volume().policy();
+        catalog.submit(
+                new Command.ConfigureVolume(view().volume().id(), policy, policy.withMinCopies(2)));
+        assertEquals(
+                "The volume tolerates the failure of 1 more server. Writes would wait after the failure of 1 server.",
+                volume().outlook());
+
+        expire(holderOf(1));
+
+        Finding finding = volume().findings().getFirst();
+        assertEquals(Urgency.STOPPED, finding.urgency());
+        assertEquals("writes wait: 1 of the 2 required copies is in sync", finding.what());
+        assertTrue(finding.todo().contains("'ashlar volume set db --min-copies 1'"));
+        Overview overview = Overview.ask(catalog, List::of);
+        assertEquals(
+                "writes to db wait: too few copies are in sync",
+                overview.troubles().getFirst().findings().getFirst().what());
+        assertEquals(
+                List.of(Problem.WRITES_WAIT, Problem.DEGRADED),
+                overview.status().problems().stream().map(Problem::kind).toList());
+    }
+
+    @Test
+    void namesTheDrainCommandForASlowDevice() {
+        LocationRow at =
+                Objects.requireNonNull(
+                        view().locations().get(view().extents().getFirst().mirrors().getFirst()));
+        catalog.submit(new Command.SetDeviceSlow(at.device(), true, "its reads take 200 ms"));
+
+        Finding finding = volume().findings().getFirst();
+        assertTrue(finding.what().endsWith(" of " + at.server() + " is slow"));
+        assertTrue(finding.todo().contains("'ashlar device drain " + at.server() + " /disk"));
+        assertEquals(
+                List.of(finding), Overview.ask(catalog, List::of).troubles().getFirst().findings());
     }
 }

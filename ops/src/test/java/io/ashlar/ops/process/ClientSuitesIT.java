@@ -105,7 +105,18 @@ class ClientSuitesIT {
         Path qcow2 = scratch.resolve("back.qcow2");
         run("qemu-img", "convert", "-f", "raw", "-O", "qcow2", elsewhere, qcow2.toString());
         run("qemu-img", "compare", "-f", "raw", "-F", "qcow2", source, qcow2.toString());
-        run("qemu-img", "bench", "-f", "raw", "-c", "2000", "-d", "16", "-w", elsewhere);
+        run(
+                "qemu-img",
+                "bench",
+                "-f",
+                "raw",
+                "-c",
+                "2000",
+                "-d",
+                "16",
+                "-w",
+                "--pattern=1",
+                elsewhere);
         String said =
                 run(
                         "qemu-io",

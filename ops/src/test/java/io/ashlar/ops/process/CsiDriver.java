@@ -46,6 +46,7 @@ final class CsiDriver implements AutoCloseable {
     static CsiDriver start(LocalCluster cluster, Path directory, String node, String... options) {
         Path socket = directory.resolve(node + ".sock");
         Path ready = directory.resolve(node + ".ready");
+        Program.run(LIMIT, "rm", "-f", ready.toString());
         List<String> words =
                 new ArrayList<>(
                         List.of(
@@ -67,6 +68,16 @@ final class CsiDriver implements AutoCloseable {
         return new CsiDriver(directory, process, rpc.connect(socket, LIMIT));
     }
 
+    /** Kills the driver with SIGKILL, and leaves its volumes attached. */
+    void kill() {
+        Program.run(LIMIT, "kill", "-KILL", Long.toString(process.pid()));
+        process.end(LIMIT);
+    }
+
+    String log() {
+        return process.output();
+    }
+
     /** Returns a path on the node at which a volume can be staged or published. */
     Path at(String name) {
         return directory.resolve(name);
@@ -79,10 +90,12 @@ final class CsiDriver implements AutoCloseable {
 
     /** Makes a call that must fail, and returns its status. */
     Status refused(String method, Record request) {
+        return failure(method, request).status();
+    }
+
+    CallFailure failure(String method, Record request) {
         return assertThrows(
-                        CallFailure.class,
-                        () -> client.call("csi.v1." + method, Messages.encode(request)))
-                .status();
+                CallFailure.class, () -> client.call("csi.v1." + method, Messages.encode(request)));
     }
 
     static Capability mounted(AccessMode mode, String type) {

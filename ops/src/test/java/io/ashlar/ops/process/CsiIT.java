@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Takes volumes through their Kubernetes life cycle with calls to the CSI driver's socket. */
 @ExtendWith(OnSharedCluster.class)
 @Tag("long")
+@Tag("exclusive")
 class CsiIT {
 
     private static final long MIB = 1 << 20;
@@ -64,6 +66,7 @@ class CsiIT {
             driver.call(
                     "Controller/DeleteVolume", new ControllerCalls.OneVolume(volume), Done.class);
             cluster.ashlarFails("volume", "show", volume);
+            assertFalse(driver.log().contains("SO_KEEPALIVE"), driver::log);
         }
     }
 
@@ -174,6 +177,110 @@ class CsiIT {
         }
     }
 
+    /** Simulates a staging call that failed after mounting, before it grew the file system. */
+    @Test
+    void aRepeatedStagingGrowsTheFileSystem(LocalCluster cluster, @TempDir Path scratch)
+            throws Exception {
+        try (CsiDriver driver = CsiDriver.start(cluster, scratch, "node-a")) {
+            String volume = create(driver, "pvc-10", 600 * MIB, XFS);
+            Map<String, String> context = publish(driver, volume, "node-a", XFS);
+            Path pod = driver.at("pod");
+            Path staging = Files.createDirectory(driver.at("staging-" + volume));
+            driver.call(
+                    "Node/NodeStageVolume",
+                    new NodeCalls.Stage(
+                            volume, context, staging.toString(), Optional.of(BLOCK), Map.of()),
+                    Done.class);
+            String device = Files.readString(driver.at("node-a.notes/" + volume + "/device"));
+            Program.run(LIMIT, "mkfs.xfs", "-q", "-K", "-d", "size=300m", device);
+            Program.run(LIMIT, "mount", device, staging.toString());
+
+            use(driver, volume, context, pod, XFS);
+            assertTrue(Files.getFileStore(pod).getTotalSpace() > 500 * MIB);
+            leave(driver, volume, pod);
+            unpublish(driver, volume, "node-a");
+        }
+    }
+
+    @Test
+    void aWritableRawVolumeIsPublishedReadOnly(LocalCluster cluster, @TempDir Path scratch) {
+        try (CsiDriver driver = CsiDriver.start(cluster, scratch, "node-a")) {
+            String volume = create(driver, "pvc-11", 16 * MIB, BLOCK);
+            Path writer = driver.at("writer");
+            use(driver, volume, publish(driver, volume, "node-a", BLOCK), writer, BLOCK);
+            Path reader = publishReadOnly(driver, volume);
+            publishReadOnly(driver, volume);
+            fill(writer, 'a');
+            Program.runToFailure(LIMIT, "sh", "-c", filling(reader, 'b'));
+            assertEquals("a", contents(reader));
+
+            driver.call(
+                    "Node/NodeUnpublishVolume",
+                    new NodeCalls.Leave(volume, writer.toString()),
+                    Done.class);
+            NodeCalls.Leave unstage =
+                    new NodeCalls.Leave(volume, driver.at("staging-" + volume).toString());
+            assertEquals(
+                    Status.FAILED_PRECONDITION, driver.refused("Node/NodeUnstageVolume", unstage));
+            assertEquals("a", contents(reader));
+            leave(driver, volume, reader);
+            unpublish(driver, volume, "node-a");
+        }
+    }
+
+    /** The new volume gets the same export name as the one whose device is still attached. */
+    @Test
+    void aVolumeThatIsCreatedAgainGetsANewDevice(LocalCluster cluster, @TempDir Path scratch) {
+        try (CsiDriver driver = CsiDriver.start(cluster, scratch, "node-a")) {
+            String volume = create(driver, "pvc-13", 16 * MIB, BLOCK);
+            Path disk = driver.at("disk");
+            Map<String, String> context = publish(driver, volume, "node-a", BLOCK);
+            use(driver, volume, context, disk, BLOCK);
+            fill(disk, 'a');
+            cluster.ashlar("volume", "delete", volume, "--force");
+
+            create(driver, "pvc-13", 32 * MIB, BLOCK);
+            assertEquals(context, publish(driver, volume, "node-a", BLOCK));
+            use(driver, volume, context, disk, BLOCK);
+            assertEquals(
+                    32 * MIB + "\n",
+                    Program.run(LIMIT, "blockdev", "--getsize64", disk.toString()));
+            fill(disk, 'b');
+            assertEquals("b", first(disk));
+            leave(driver, volume, disk);
+            unpublish(driver, volume, "node-a");
+        }
+    }
+
+    @Test
+    void writesContinueAfterTheServerAndThePluginAreKilled(
+            LocalCluster cluster, @TempDir Path scratch) {
+        try (CsiDriver first = CsiDriver.start(cluster, scratch, "node-a")) {
+            String volume = create(first, "pvc-12", 16 * MIB, BLOCK);
+            Path disk = first.at("disk");
+            use(first, volume, publish(first, volume, "node-a", BLOCK), disk, BLOCK);
+            fill(disk, 'a');
+            String connected =
+                    Stream.of("server-1", "server-2", "server-3")
+                            .filter(server ->
+                                    first.log().contains("is connected to " + cluster.nbd(server)))
+                            .findAny()
+                            .orElseThrow();
+            cluster.kill(connected);
+            fill(disk, 'b');
+            assertEquals("b", contents(disk));
+
+            first.kill();
+            try (Program writer = Program.start(List.of("sh", "-c", filling(disk, 'c')));
+                    CsiDriver second = CsiDriver.start(cluster, scratch, "node-a")) {
+                writer.succeed(LIMIT);
+                assertEquals("c", contents(disk));
+                leave(second, volume, disk);
+                unpublish(second, volume, "node-a");
+            }
+        }
+    }
+
     private static Volume.Source of(String volume) {
         return new Volume.Source(Optional.empty(), Optional.of(new Volume.OfVolume(volume)));
     }
@@ -257,7 +364,7 @@ class CsiIT {
             String volume = create(old, "pvc-2", 16 * MIB, BLOCK);
             Path before = old.at("disk");
             use(old, volume, publish(old, volume, "node-a", BLOCK), before, BLOCK);
-            assertEquals(Status.FAILED_PRECONDITION, toRead(old, volume), "it can be written");
+
             try (Program writer = writing(before, 'a')) {
                 Await.until("it writes", LIMIT, () -> first(before), text -> text.equals("a"));
                 String client = Files.readString(old.at("node-a.notes/" + volume + "/pid")).strip();
@@ -281,9 +388,8 @@ class CsiIT {
         }
     }
 
-    /** Returns the status with which a read-only publish at a second path is refused. */
-    private static Status toRead(CsiDriver driver, String volume) {
-        return driver.refused(
+    private static Path publishReadOnly(CsiDriver driver, String volume) {
+        driver.call(
                 "Node/NodePublishVolume",
                 new NodeCalls.Publish(
                         volume,
@@ -292,7 +398,9 @@ class CsiIT {
                         driver.at("reader").toString(),
                         Optional.of(BLOCK),
                         true,
-                        Map.of()));
+                        Map.of()),
+                Done.class);
+        return driver.at("reader");
     }
 
     /** Fills the disk with one letter repeatedly, with direct I/O, until a write fails. */

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * clones and be consistent. {@code -Dashlar.snapshots=50} sets the number of snapshots.
  */
 @Tag("long")
+@Tag("exclusive") // a group snapshot fails if it holds writes back for 500 ms
 class DatabaseIT {
 
     private static final int SNAPSHOTS =

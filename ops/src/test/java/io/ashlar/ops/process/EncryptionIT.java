@@ -250,7 +250,12 @@ class EncryptionIT {
     }
 
     private LocalCluster start() {
+        // A lease that followed its client would change the epochs that a test compares.
         return LocalCluster.startWith(
-                "encryption", List.of("--server-option=--master-key", "--server-option=" + keys));
+                "encryption",
+                List.of(
+                        "--server-option=--master-key",
+                        "--server-option=" + keys,
+                        "--server-option=--lease-follow-delay=0"));
     }
 }

@@ -33,7 +33,7 @@ class FaultsIT {
     private static final Path KEPT = Path.of("target", "faults").toAbsolutePath();
 
     /** Plain kills and handovers are left to the other process tests. */
-    private static final List<String> SCENARIOS =
+    private static final List<String> FULL_FORM =
             List.of(
                     "mirror-frozen",
                     "mirror-unheard",
@@ -44,6 +44,10 @@ class FaultsIT {
                     "disk-full",
                     "mirror-drained",
                     "server-lost");
+
+    /** The last three scenarios take longer than the others together. */
+    private static final List<String> SCENARIOS =
+            TestForm.choose(FULL_FORM.subList(0, 6), FULL_FORM);
 
     @TestFactory
     Stream<DynamicTest> losesNothing() throws IOException {

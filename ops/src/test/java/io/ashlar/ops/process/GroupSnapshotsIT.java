@@ -28,6 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @ExtendWith(OnSharedCluster.class)
 @Tag("long")
+@Tag("exclusive") // a group snapshot fails if it holds writes back for 500 ms
 class GroupSnapshotsIT {
 
     private static final int SNAPSHOTS = 40;

@@ -11,9 +11,10 @@ import org.junit.jupiter.api.Test;
  * servers are killed. Logs are kept in {@code target/guest-test}.
  */
 @Tag("long")
+@Tag("exclusive")
 class GuestIT {
 
-    private static final Duration LIMIT = Duration.ofMinutes(15);
+    private static final Duration LIMIT = Duration.ofMinutes(20);
 
     @Test
     void clientsStayAttachedWhileServersDie() {

@@ -9,6 +9,8 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.VolumeSelection;
+import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.raft.RaftMetadataClient;
@@ -48,11 +50,15 @@ final class LocalCluster implements AutoCloseable {
     /** The {@code ops} directory of the build that started the cluster. */
     private final String builtIn;
 
+    /** The output of {@code local-cluster env} at the start. Only the process ids change later. */
+    private final JsonNode layout;
+
     private final Set<String> paused = new HashSet<>();
 
-    private LocalCluster(Path directory, MetadataClient metadata, String builtIn) {
+    private LocalCluster(Path directory, String builtIn) {
         this.directory = directory;
-        this.metadata = metadata;
+        this.layout = env(directory);
+        this.metadata = RaftMetadataClient.connect(layout.get("metadata").asText());
         this.builtIn = builtIn;
     }
 
@@ -88,8 +94,7 @@ final class LocalCluster implements AutoCloseable {
         List<String> words = new ArrayList<>(List.of("start"));
         words.addAll(options);
         controlWith(ops, directory, words.toArray(String[]::new));
-        String group = env(directory).get("metadata").asText();
-        return new LocalCluster(directory, RaftMetadataClient.connect(group), ops);
+        return new LocalCluster(directory, ops);
     }
 
     private static String control(Path directory, String... words) {
@@ -126,7 +131,8 @@ final class LocalCluster implements AutoCloseable {
     void restore() {
         List.copyOf(paused).forEach(this::resume);
         control(directory, "start");
-        if (metadata.ask(new Query.ListVolumes()) instanceof Answer.Volumes(var volumes, _, _)) {
+        if (metadata.ask(new Query.ListVolumes(false, VolumeSelection.ALL, /* retained= */ true))
+                instanceof Answer.Volumes(var volumes, _, _)) {
             for (VolumeRow volume : volumes) {
                 Await.until(
                         "volume " + volume.name() + " is deleted",
@@ -177,7 +183,7 @@ final class LocalCluster implements AutoCloseable {
     /** Returns all metadata peers in the format of {@code --peers}. */
     String peers() {
         List<String> peers = new ArrayList<>();
-        for (String address : env().get("metadata").asText().split(",", -1)) {
+        for (String address : layout.get("metadata").asText().split(",", -1)) {
             peers.add("metadata-%d@%s".formatted(peers.size() + 1, address));
         }
         return String.join(",", peers);
@@ -211,11 +217,11 @@ final class LocalCluster implements AutoCloseable {
 
     /** Returns the NBD URI of a volume at a server. */
     String uri(String server, String volume) {
-        return env().get("nbd").get(server).asText() + "/" + volume;
+        return layout.get("nbd").get(server).asText() + "/" + volume;
     }
 
     Path device(String server) {
-        return Path.of(env().get("devices").get(server).get(0).asText());
+        return Path.of(layout.get("devices").get(server).get(0).asText());
     }
 
     /** Returns the whole log of a process. */
@@ -250,7 +256,7 @@ final class LocalCluster implements AutoCloseable {
     private String[] commandLine(String ops, String... words) {
         List<String> command = new ArrayList<>();
         command.add(ops + "/bin/ashlar");
-        command.addAll(List.of("--metadata", env().get("metadata").asText()));
+        command.addAll(List.of("--metadata", layout.get("metadata").asText()));
         command.addAll(List.of(words));
         return command.toArray(String[]::new);
     }
@@ -293,6 +299,11 @@ final class LocalCluster implements AutoCloseable {
 
     private static Set<String> masterKeys(ServerReport report) {
         return report.masterKeys().stream().map(MasterId::name).collect(Collectors.toSet());
+    }
+
+    /** Returns the newest cluster events. */
+    List<NewsRow> events() {
+        return ((Answer.News) metadata.ask(new Query.ReadNews(-1000, 1000))).rows();
     }
 
     /** Returns the name of the metadata leader. */
@@ -345,5 +356,9 @@ final class LocalCluster implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    MetadataClient metadata() {
+        return metadata;
     }
 }

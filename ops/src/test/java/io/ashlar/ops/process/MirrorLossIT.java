@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,12 +45,12 @@ class MirrorLossIT {
 
         // 3. After missing a small change, it resyncs about that much, not the whole volume.
         cluster.kill("server-2");
-        int logged = cluster.log("server-1").length();
+        long earlier = bytesCopied(cluster, 0, 0);
         change(image);
         change(cluster.uri("server-1", "files"));
         cluster.restart("server-2");
         cluster.awaitInSync("files", LIMIT);
-        long missedLittle = bytesCopied(cluster, logged, CHANGED_MIB * MIB);
+        long missedLittle = bytesCopied(cluster, earlier, CHANGED_MIB * MIB);
         System.out.println(
                 "resync: %d bytes copied after the image, %d after a change of %d MiB"
                         .formatted(missedMost, missedLittle, CHANGED_MIB));
@@ -122,10 +123,10 @@ class MirrorLossIT {
     }
 
     /**
-     * Waits until server-1's log, after offset {@code from}, reports at least {@code least} bytes
-     * resynced to server-2, and returns that number.
+     * Waits until the logs report at least {@code least} bytes resynced to server-2 beyond the
+     * {@code earlier} ones, and returns that number. Any server may coordinate a resync.
      */
-    private static long bytesCopied(LocalCluster cluster, int from, long least) {
+    private static long bytesCopied(LocalCluster cluster, long earlier, long least) {
         long mirror =
                 cluster.volume("files").mirrors().stream()
                         .filter(one -> one.server().equals("server-2"))
@@ -137,10 +138,12 @@ class MirrorLossIT {
                 least + " bytes are copied",
                 LIMIT,
                 () ->
-                        copied.matcher(cluster.log("server-1").substring(from))
-                                .results()
-                                .mapToLong(line -> Long.parseLong(line.group(1)))
-                                .sum(),
+                        Stream.of("server-1", "server-2", "server-3")
+                                        .flatMap(server ->
+                                                copied.matcher(cluster.log(server)).results())
+                                        .mapToLong(line -> Long.parseLong(line.group(1)))
+                                        .sum()
+                                - earlier,
                 bytes -> bytes >= least);
     }
 }

@@ -9,8 +9,9 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs a short form of {@code ops/faults mixed}, which combines rollbacks, power cuts and kills
- * with snapshots, clones and backups. {@code .ci/release} runs all steps and operations. The
- * history and the daemons' logs are kept in {@code target/mixed}.
+ * with snapshots, clones, backups and mirror moves. {@code .ci/release} runs all steps and
+ * operations. The history and the daemons' logs are kept in {@code target/mixed} and {@code
+ * target/mixed-moves}.
  */
 @Tag("long")
 class MixedFaultsIT {
@@ -24,6 +25,19 @@ class MixedFaultsIT {
 
     @Test
     void returnsNoWrongByteWhereFeaturesAndFaultsMeet() {
+        run("mixed", STEPS, OPERATIONS);
+    }
+
+    @Test
+    void returnsNoWrongByteWhileMirrorsMoveAndServersReboot() {
+        run(
+                "mixed-moves",
+                "reboot-in-maintenance,balance-through-kills",
+                "move-mirror,drain-device,set-min-copies,flatten");
+    }
+
+    private static void run(String directory, String steps, String operations) {
+
         Writer.require();
         Program.require("ip", "iproute2");
         Program.require("xfs_io", "xfsprogs");
@@ -38,11 +52,11 @@ class MixedFaultsIT {
                         "--seed",
                         "1",
                         "--steps",
-                        STEPS,
+                        steps,
                         "--operations",
-                        OPERATIONS,
+                        operations,
                         "--out",
-                        Path.of("target", "mixed").toAbsolutePath().toString());
+                        Path.of("target", directory).toAbsolutePath().toString());
         System.out.println(printed);
         assertTrue(printed.contains("requests: all right"), printed);
     }

@@ -7,21 +7,24 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Provides one shared cluster of six processes, started for the first test and stopped after the
- * last. Each test gets it with all processes running and no volumes.
+ * Provides one cluster of six processes to the tests of a class. It starts for the first test and
+ * stops after the last. Each test gets it with all processes running and no volumes.
  */
 final class OnSharedCluster implements ParameterResolver, AfterEachCallback {
 
     private static final Namespace OURS = Namespace.create(OnSharedCluster.class);
 
     private static LocalCluster cluster(ExtensionContext context) {
-        // The root store closes the cluster when all tests in this JVM have finished.
-        return context.getRoot()
+        ExtensionContext testClass = context;
+        while (testClass.getTestMethod().isPresent()) {
+            testClass = testClass.getParent().orElseThrow();
+        }
+        String name = testClass.getRequiredTestClass().getSimpleName();
+        // The class's store closes the cluster when all its tests have finished.
+        return testClass
                 .getStore(OURS)
                 .getOrComputeIfAbsent(
-                        LocalCluster.class,
-                        name -> LocalCluster.start("shared", 3),
-                        LocalCluster.class);
+                        LocalCluster.class, _ -> LocalCluster.start(name, 3), LocalCluster.class);
     }
 
     @Override

@@ -24,6 +24,10 @@ import org.junit.jupiter.api.Test;
 class PackageIT {
 
     private static final int MACHINES = 3;
+
+    /** The number of machines on which the package is reinstalled or upgraded. */
+    private static final int REPLACED = TestForm.choose(1, MACHINES);
+
     private static final int COMMANDS = 3;
     private static final int WRITES = 100;
     private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -47,7 +51,7 @@ class PackageIT {
                 System.out.println("from the first command to a served volume: " + taken + " s");
                 bringsWhatItNeeds(machines);
 
-                for (int machine = 1; machine <= MACHINES; machine++) {
+                for (int machine = 1; machine <= REPLACED; machine++) {
                     removeAndInstall(machines, machine);
                     writer.awaitMore(WRITES, LIMIT);
                 }
@@ -177,7 +181,7 @@ class PackageIT {
             try (Writer writer = writer(machines)) {
                 String version = "dpkg-query --show --showformat '${Version}' ashlar";
                 String before = machines.run(1, version);
-                for (int machine = 1; machine <= MACHINES; machine++) {
+                for (int machine = 1; machine <= REPLACED; machine++) {
                     machines.bring(machine, current);
                     machines.run(machine, "apt install ./ashlar_*.deb");
                     machines.run(
@@ -221,6 +225,7 @@ class PackageIT {
         Writer writer =
                 Writer.startWith(
                         machines.beside(),
+                        Writer.paced(),
                         "nbd://10.0.0.1/demo",
                         "nbd://10.0.0.2/demo",
                         "nbd://10.0.0.3/demo");

@@ -93,8 +93,22 @@ final class Program implements AutoCloseable {
         }
     }
 
+    long pid() {
+        return process.pid();
+    }
+
     boolean running() {
         return process.isAlive();
+    }
+
+    /** Sends SIGKILL. */
+    void kill() {
+        process.destroyForcibly();
+    }
+
+    /** Sends SIGTERM. */
+    void terminate() {
+        signal("-TERM");
     }
 
     /** Freezes the program with SIGSTOP. */

@@ -68,7 +68,10 @@ class PrometheusIT {
             cluster.ashlar("backup", "schedule", "db", "--every", "1w", "--store", store);
             cluster.ashlar("backup", "run", "db");
             try (Writer writer =
-                    Writer.start(cluster.uri("server-1", "db"), cluster.uri("server-2", "db"))) {
+                    Writer.start(
+                            Writer.paced(),
+                            cluster.uri("server-1", "db"),
+                            cluster.uri("server-2", "db"))) {
                 writer.awaitMore(100, LIMIT);
                 allIsWell(prometheus);
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * that file over the page after changing a message.
  */
 @Tag("long")
+@Tag("exclusive")
 class TutorialIT {
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();

@@ -110,7 +110,7 @@ class UpgradeIT {
     }
 
     private static Writer writer(LocalCluster cluster, int firstBlock, String... servers) {
-        List<String> words = new ArrayList<>(List.of("--first", firstBlock + ""));
+        List<String> words = new ArrayList<>(List.of(Writer.paced(), "--first", firstBlock + ""));
         for (String server : servers) {
             words.add(cluster.uri(server, "log"));
         }

@@ -13,7 +13,7 @@ import java.util.List;
 final class Writer implements AutoCloseable {
 
     // Debian installs python3-libnbd for this interpreter only.
-    private static final String PYTHON = "/usr/bin/python3";
+    static final String PYTHON = "/usr/bin/python3";
 
     private static final Duration END_LIMIT = Duration.ofMinutes(1);
 
@@ -31,6 +31,14 @@ final class Writer implements AutoCloseable {
     /** Starts writing through the first available server. */
     static Writer start(String... uris) {
         return startWith(List.of(), uris);
+    }
+
+    /**
+     * Returns the option for a writer that runs while many processes restart. In the short form it
+     * pauses between writes, because a continuous writer takes half of a two-core machine.
+     */
+    static String paced() {
+        return "--pause=" + TestForm.choose(0.01, 0.0);
     }
 
     /** Starts a writer through a wrapper command, to which the writer's command is appended. */

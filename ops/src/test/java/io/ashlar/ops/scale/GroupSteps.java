@@ -15,6 +15,7 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.raft.RaftMetadataClient;
+import io.ashlar.ops.action.Answers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +37,11 @@ import java.util.stream.Stream;
 record GroupSteps(Processes processes, MetadataClient client) {
     private static final int CALLERS = 64;
     private static final Duration HEARTBEAT = Duration.ofMillis(400);
+
+    /** Waits for the first answer, which can take longer than one call on a busy machine. */
+    void awaitLeader() {
+        Answers.retryWhileUnavailable(this::status);
+    }
 
     Answer.Status status() {
         return (Answer.Status) client.ask(new Query.ShowStatus());

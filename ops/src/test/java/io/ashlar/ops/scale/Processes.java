@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
 /** Controls a running {@code ops/local-cluster}, and measures the resource use of its processes. */
@@ -77,14 +78,16 @@ record Processes(String script, Path directory) {
     }
 
     private static double metadataRequests(String endpoint) {
-        String name = "ashlar_metadata_client_requests_total ";
+        return samples(endpoint, "ashlar_metadata_client_requests_total").findFirst().orElseThrow();
+    }
+
+    /** Returns the values of a metric, one for each combination of labels. */
+    static DoubleStream samples(String endpoint, String name) {
         try (InputStream in = URI.create("http://" + endpoint + "/metrics").toURL().openStream()) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
-                    .filter(line -> line.startsWith(name))
-                    .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
-                    .findFirst()
-                    .orElseThrow();
+                    .filter(line -> line.startsWith(name + " ") || line.startsWith(name + "{"))
+                    .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -15,8 +15,10 @@ public final class Scale {
         Processes processes = new Processes(arguments[0], Path.of(arguments[1]));
         try (MetadataClient client = RaftMetadataClient.connect(processes.group())) {
             GroupSteps group = new GroupSteps(processes, client);
+            group.awaitLeader();
             group.overstateDevices();
             ClientSteps clients = new ClientSteps(group);
+            LeaseSteps leases = new LeaseSteps(group);
             for (String step : List.of(arguments).subList(2, arguments.length)) {
                 System.out.println(step);
                 String[] words = step.split(":", -1);
@@ -35,6 +37,10 @@ public final class Scale {
                     case "starve" ->
                             new Starvation(group, clients)
                                     .run(number(words, 1, 300), number(words, 2, 5));
+                    case "spread" -> leases.spread(number(words, 1, 300));
+                    case "migrate" -> leases.migrate(number(words, 1, 3));
+                    case "links" -> leases.links();
+                    case "unlink" -> leases.unlink();
                     case "kill" -> clients.kill();
                     case "back" -> clients.back();
                     case "drain" -> clients.drain();

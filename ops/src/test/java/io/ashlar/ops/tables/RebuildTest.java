@@ -143,6 +143,12 @@ class RebuildTest {
      * extent without a seq a hole. After an override both would skip data.
      */
     @Test
+    void theBalancerIsOffBecausePlacementRulesAreLost() {
+        volume(5, "db", List.of());
+        assertFalse(tables(Rebuild.of(servers(), NONE)).cluster().balancerEnabled());
+    }
+
+    @Test
     void earlierLossesAreNotRuledOutAndNoClientHearsOfThem() {
         volume(5, "db", List.of());
         for (ExtentRow extent : tables(Rebuild.of(servers(), NONE)).extents().rows()) {

@@ -289,7 +289,7 @@ public final class Handshake {
     private List<HandshakeEffect> attached(ExportInfo export) {
         return switch (answered()) {
             case PendingQuery.ExportName(String name) -> {
-                Session session = session(name);
+                Session session = session(name, export);
                 yield List.of(
                         new Send(ExportReply.bare(export, session, zeroes)),
                         new BeginTransmission(session));
@@ -297,7 +297,7 @@ public final class Handshake {
             case PendingQuery.Export(int code, ExportRequest request) ->
                     List.of(
                             send(code, export, request),
-                            new BeginTransmission(session(request.name())));
+                            new BeginTransmission(session(request.name(), export)));
             case PendingQuery other ->
                     throw new IllegalStateException(other + " got the wrong kind of answer");
         };
@@ -332,14 +332,17 @@ public final class Handshake {
         return query;
     }
 
-    private Session session(String name) {
+    private Session session(String name, ExportInfo export) {
         List<String> selected = contextExport.equals(name) ? contexts : List.of();
-        return new Session(name, dialect, selected, access.apply(name));
+        Access granted = access.apply(name);
+        boolean lowered = export.readOnly() && granted == Access.READ_WRITE;
+        return new Session(name, dialect, selected, lowered ? Access.READ_ONLY : granted);
     }
 
     private Send send(int code, ExportInfo export, ExportRequest request) {
         return new Send(
-                ExportReply.informed(code, export, session(request.name()), request.wanted()));
+                ExportReply.informed(
+                        code, export, session(request.name(), export), request.wanted()));
     }
 
     private boolean mayNotAttach(String name) {

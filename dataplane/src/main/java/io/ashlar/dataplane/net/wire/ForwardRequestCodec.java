@@ -97,7 +97,7 @@ final class ForwardRequestCodec {
 
     private static ForwardRequest takeTrim(long id, BodyReader body) {
         long offset = takeOffset(body);
-        long length = takeLength(body);
+        long length = atLeast(0, body.i64());
         boolean fua = body.bool();
         body.zeros(7);
         return new ForwardRequest.Trim(id, offset, length, fua);

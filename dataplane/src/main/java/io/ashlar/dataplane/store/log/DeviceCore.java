@@ -27,6 +27,8 @@ import io.ashlar.dataplane.store.log.read.Reads;
 import io.ashlar.dataplane.store.log.read.SnapshotDiffScan;
 import io.ashlar.dataplane.store.log.read.TailReads;
 import io.ashlar.dataplane.store.log.state.Device;
+import io.ashlar.dataplane.store.log.state.DiskLatency;
+import io.ashlar.dataplane.store.log.state.MirrorSizes;
 import io.ashlar.dataplane.store.log.state.MirrorState;
 import io.ashlar.dataplane.store.log.state.Segments;
 import io.ashlar.dataplane.store.log.task.IncrementalJobs;
@@ -40,11 +42,13 @@ import io.ashlar.dataplane.store.log.write.LogTail;
 import io.ashlar.dataplane.store.log.write.PendingRecord;
 import io.ashlar.dataplane.store.log.write.SpacePolicy;
 import io.ashlar.dataplane.store.log.write.SpaceReservation;
+import io.ashlar.metadata.model.ServerLoad;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -147,6 +151,29 @@ final class DeviceCore {
     /** Returns the current state of all mirrors. */
     List<StoredMirror> mirrors() {
         return device.mirrors.values().stream().map(MirrorState::stored).toList();
+    }
+
+    /** Returns the live bytes of each mirror. */
+    Map<MirrorId, Long> mirrorSizes() {
+        return MirrorSizes.of(device);
+    }
+
+    void probe() {
+        if (failure.isEmpty()) {
+            reads.probe();
+        }
+    }
+
+    /** Returns the disk's latency since the previous call. Thread-safe. */
+    ServerLoad.DeviceLatency takeLatency() {
+        DiskLatency.Sample read = device.readLatency.take();
+        DiskLatency.Sample sync = device.syncLatency.take();
+        return new ServerLoad.DeviceLatency(
+                device.superblock.device(),
+                read.requests(),
+                read.meanMicros(),
+                sync.requests(),
+                sync.meanMicros());
     }
 
     /** Returns the device's usage and counters. */

@@ -15,6 +15,7 @@ import io.ashlar.dataplane.store.log.task.IoTaskRunner;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -168,6 +169,22 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
         synchronized (gate) {
             if (accepting) {
                 tasks.add(() -> reply.accept(core.mirrors()));
+            }
+        }
+    }
+
+    void mirrorSizes(Consumer<Map<MirrorId, Long>> reply) {
+        synchronized (gate) {
+            if (accepting) {
+                tasks.add(() -> reply.accept(core.mirrorSizes()));
+            }
+        }
+    }
+
+    void probe() {
+        synchronized (gate) {
+            if (accepting) {
+                tasks.add(core::probe);
             }
         }
     }

@@ -13,9 +13,11 @@ import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.dataplane.store.file.DeviceFiles;
 import io.ashlar.dataplane.store.file.DirectoryFiles;
+import io.ashlar.metadata.model.ServerLoad;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -100,6 +102,26 @@ public final class LogStore implements DeviceStore {
      */
     public void use(Consumer<DeviceUse> reply) {
         thread.use(reply);
+    }
+
+    /**
+     * Reports the live bytes of each mirror on the device thread. There is no reply if the device
+     * is closed.
+     */
+    public void mirrorSizes(Consumer<Map<MirrorId, Long>> reply) {
+        thread.mirrorSizes(reply);
+    }
+
+    /** Returns the latency of the disk's reads and syncs since the previous call. Thread-safe. */
+    public ServerLoad.DeviceLatency takeLatency() {
+        return thread.core().takeLatency();
+    }
+
+    /**
+     * Reads one block from the disk in the background, so that an unused disk has a latency too.
+     */
+    public void probe() {
+        thread.probe();
     }
 
     /** Returns the bytes written to the log since the device was opened. */

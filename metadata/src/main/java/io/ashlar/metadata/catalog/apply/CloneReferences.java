@@ -18,7 +18,8 @@ import java.util.Optional;
  * Maintains the reference counts that clones hold on their parent snapshots. If a snapshot is
  * deleted while clones refer to it, its row is only marked as deleted, and is removed when the last
  * reference is dropped. Likewise, the row of a deleted volume is removed only when its last
- * snapshot is removed.
+ * snapshot is removed. A deleted volume whose snapshots were kept also keeps its name, until the
+ * last of them is deleted.
  */
 final class CloneReferences {
 
@@ -60,7 +61,15 @@ final class CloneReferences {
         for (SnapshotRow each : SnapshotGroups.withGroup(tables, row)) {
             SnapshotRow now = each.asDeleted();
             tables.snapshots().put(each.key(), now);
+            releaseName(tables, tables.volumes().get(each.volume()).orElseThrow());
             removeIfUnused(tables, now);
+        }
+    }
+
+    private static void releaseName(Tables tables, VolumeRow volume) {
+        if (!Views.hasName(tables, volume)
+                && tables.names().get(volume.name()).equals(Optional.of(volume.id()))) {
+            tables.names().remove(volume.name());
         }
     }
 
@@ -76,15 +85,26 @@ final class CloneReferences {
         }
     }
 
-    /** Deletes a volume and its snapshots, but keeps its row while clones refer to one of them. */
-    static void delete(Tables tables, VolumeRow volume) {
-        tables.names().remove(volume.name());
+    /**
+     * Deletes a volume, but keeps its row while it has snapshots.
+     *
+     * @param keepSnapshots whether to delete only the snapshots that are not taken yet or belong to
+     *     a job
+     */
+    static void delete(Tables tables, VolumeRow volume, boolean keepSnapshots) {
+        if (volume.deleted()) {
+            Views.namedSnapshots(tables, volume.id()).forEach(row -> delete(tables, row));
+            return;
+        }
         ScheduleChanges.forget(tables, volume.id());
         JobChanges.forget(tables, volume.id());
         List<SnapshotRow> snapshots = Views.snapshots(tables, volume.id());
-        snapshots.forEach(row -> delete(tables, row));
+        snapshots.stream()
+                .filter(row -> !(keepSnapshots && row.taken()))
+                .forEach(row -> delete(tables, row));
         VolumeRow now = volume.asDeleted().withOrigin(Optional.empty());
         tables.volumes().put(volume.id(), now);
+        releaseName(tables, now);
         release(tables, volume.origin()); // its snapshots hold their own references
         removeIfUnused(tables, now);
     }
@@ -105,6 +125,25 @@ final class CloneReferences {
         }
         tables.volumes().put(e.volume(), row.get().withOrigin(Optional.empty()));
         release(tables, row.get().origin());
+        return new Applied(new Answer.Done());
+    }
+
+    static ApplyResult flattenRequested(Tables tables, Event.FlattenRequested e) {
+        Optional<VolumeRow> row =
+                tables.volumes().get(e.volume()).filter(v -> v.origin().isPresent());
+        if (row.isEmpty()) {
+            return new Stale("volume " + e.volume() + " is gone or has no parent");
+        }
+        tables.volumes().put(e.volume(), row.get().asFlattening());
+        return new Applied(new Answer.Done());
+    }
+
+    static ApplyResult trimmed(Tables tables, Event.VolumeTrimmed e) {
+        Optional<VolumeRow> row = tables.volumes().get(e.volume()).filter(VolumeRow::deleted);
+        if (row.isEmpty()) {
+            return new Stale("volume " + e.volume() + " is gone or is not deleted");
+        }
+        tables.volumes().put(e.volume(), row.get().asTrimmed());
         return new Applied(new Answer.Done());
     }
 }

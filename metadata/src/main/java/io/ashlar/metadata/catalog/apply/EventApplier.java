@@ -16,6 +16,7 @@ public final class EventApplier {
         return switch (event) {
             case Event.ClusterFormed e -> formed(tables, e);
             case Event.ServerRegistered e -> ServerChanges.registered(tables, e);
+            case Event.DeviceSlowChanged e -> ServerChanges.slow(tables, e);
             case Event.DeviceReported e -> ServerChanges.reported(tables, e);
             case Event.ServerExpired e -> ServerChanges.expired(tables, e);
             case Event.ServerReturned e -> ServerChanges.returned(tables, e);
@@ -44,15 +45,22 @@ public final class EventApplier {
             case Event.RunnerRegistered e -> JobChanges.registered(tables, e);
             case Event.RunnerRemoved e -> JobChanges.removed(tables, e);
             case Event.OriginLeft e -> CloneReferences.originLeft(tables, e);
+            case Event.FlattenRequested e -> CloneReferences.flattenRequested(tables, e);
+            case Event.VolumeTrimmed e -> CloneReferences.trimmed(tables, e);
             case Event.LeaseGranted e -> LeaseChanges.granted(tables, e);
             case Event.LeaseReleased e -> LeaseChanges.released(tables, e);
             case Event.MembersChanged e -> MemberChanges.changed(tables, e);
             case Event.FlushesRecorded e -> RollbackChanges.flushed(tables, e);
             case Event.MirrorsRolledBack e -> RollbackChanges.rolledBack(tables, e);
             case Event.MirrorsPlanned e -> MirrorChanges.planned(tables, e);
+            case Event.MovesStarted e -> MoveChanges.started(tables, e);
+            case Event.DeviceDraining e -> MoveChanges.draining(tables, e);
+            case Event.BalancerSwitched e -> MoveChanges.switched(tables, e);
             case Event.Overridden e -> OverrideChanges.overridden(tables, e);
+            case Event.MaintenanceChanged e -> ServerChanges.maintenance(tables, e);
             case Event.ServerDraining e -> ServerChanges.draining(tables, e);
             case Event.ServerRemoved e -> RemovalChanges.server(tables, e);
+            case Event.DeviceClassSet e -> ServerChanges.classSet(tables, e);
             case Event.DeviceRemoved e -> RemovalChanges.device(tables, e);
             case Event.SettingsChanged e -> {
                 tables.putCluster(tables.cluster().withSettings(e.settings()));

@@ -40,16 +40,19 @@ final class MirrorChanges {
                 tables.locations().remove(mirror);
             }
         }
-        for (LocationRow location : e.added()) {
-            tables.locations().put(location.mirror(), location);
-            Usage usage = tables.usage().get(location.device()).orElse(Usage.NONE);
-            tables.usage().put(location.device(), usage.plus(bytes));
-        }
+        e.added().forEach(location -> add(tables, location, bytes));
         if (!e.added().isEmpty()) {
             tables.putCluster(tables.cluster().withNext(e.expected().after(e.added().size())));
         }
         tables.extents()
                 .put(row.id(), row.withPlan(e.mirrors(), e.retiring(), row.planVersion() + 1));
         return new Applied(new Answer.Done());
+    }
+
+    /** Places a new mirror of an extent of this size. */
+    static void add(Tables tables, LocationRow location, long extentBytes) {
+        tables.locations().put(location.mirror(), location);
+        Usage usage = tables.usage().get(location.device()).orElse(Usage.NONE);
+        tables.usage().put(location.device(), usage.plus(extentBytes));
     }
 }

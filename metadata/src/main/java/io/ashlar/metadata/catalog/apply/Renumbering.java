@@ -43,6 +43,9 @@ public final class Renumbering {
             case Event.VolumeCreated e -> created(e);
             case Event.VolumeGrown e -> grown(e);
             case Event.MirrorsPlanned e -> planned(e);
+            case Event.MovesStarted e ->
+                    new Event.MovesStarted(
+                            now, e.reason(), e.starts().stream().map(this::start).toList());
             case Event.SnapshotsPlanned e ->
                     new Event.SnapshotsPlanned(e.request(), now, snapshots(e.snapshots()));
             case Event.ScheduleFired e ->
@@ -92,6 +95,14 @@ public final class Renumbering {
                 e.retiring(),
                 now,
                 locations(e.added()));
+    }
+
+    private Event.MovesStarted.Start start(Event.MovesStarted.Start start) {
+        return new Event.MovesStarted.Start(
+                start.planVersion(),
+                start.from(),
+                locations(List.of(start.added())).getFirst(),
+                start.bytes());
     }
 
     private List<SnapshotRow> snapshots(List<SnapshotRow> rows) {

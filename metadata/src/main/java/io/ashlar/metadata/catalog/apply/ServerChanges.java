@@ -4,6 +4,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.rules.MaintenanceRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ServerRow;
@@ -36,11 +37,29 @@ final class ServerChanges {
                 return new Stale("device " + device.id() + " was registered meanwhile");
             }
         }
-        // The draining flag survives a restart, even if it was set after this event was planned.
+        // Draining flags, maintenance mode and device classes survive a restart, even if they were
+        // set after this event was planned.
         boolean draining = known.filter(ServerRow::draining).isPresent();
-        tables.servers().put(next.id(), next.withDraining(draining));
-        e.devices().forEach(d -> tables.devices().put(d.id(), d));
+        tables.servers()
+                .put(
+                        next.id(),
+                        next.withDraining(draining)
+                                .withMaintenance(known.flatMap(ServerRow::maintenance)));
+        for (DeviceRow d : e.devices()) {
+            tables.devices()
+                    .put(d.id(), tables.devices().get(d.id()).map(d::withSettingsOf).orElse(d));
+        }
         return new Applied(new Answer.Registered(tables.cluster().id().orElseThrow()));
+    }
+
+    static ApplyResult slow(Tables tables, Event.DeviceSlowChanged e) {
+        Optional<DeviceRow> row =
+                tables.devices().get(e.device()).filter(d -> d.slow() != e.slow());
+        if (row.isEmpty()) {
+            return new Stale("device " + e.device() + " was changed or removed meanwhile");
+        }
+        tables.devices().put(e.device(), row.get().withSlow(e.slow()));
+        return new Applied(new Answer.Done());
     }
 
     static ApplyResult reported(Tables tables, Event.DeviceReported e) {
@@ -53,12 +72,37 @@ final class ServerChanges {
         return new Applied(new Answer.Done());
     }
 
+    static ApplyResult classSet(Tables tables, Event.DeviceClassSet e) {
+        Optional<DeviceRow> row =
+                tables.devices().get(e.device()).filter(d -> d.server().equals(e.server()));
+        if (row.isEmpty()) {
+            return new Stale("device " + e.device() + " is not on " + e.server());
+        }
+        tables.devices().put(e.device(), row.get().assigned(e.deviceClass(), e.source()));
+        return new Applied(new Answer.Done());
+    }
+
     static ApplyResult draining(Tables tables, Event.ServerDraining e) {
         Optional<ServerRow> row = tables.servers().get(e.server());
         if (row.isEmpty()) {
             return new Stale("server " + e.server() + " is not registered");
         }
         tables.servers().put(e.server(), row.get().withDraining(e.draining()));
+        return new Applied(new Answer.Done());
+    }
+
+    static ApplyResult maintenance(Tables tables, Event.MaintenanceChanged e) {
+        Optional<ServerRow> row =
+                tables.servers().get(e.server()).filter(r -> r.maintenance().equals(e.expected()));
+        if (row.isEmpty()) {
+            return new Stale("the maintenance window of server " + e.server() + " changed");
+        }
+        ServerRow next = row.get().withMaintenance(e.next());
+        boolean enters = next.inMaintenance() && !row.get().inMaintenance();
+        if (enters && !e.others().containsAll(MaintenanceRule.inMaintenance(tables))) {
+            return new Stale("another server entered maintenance mode meanwhile");
+        }
+        tables.servers().put(e.server(), next);
         return new Applied(new Answer.Done());
     }
 

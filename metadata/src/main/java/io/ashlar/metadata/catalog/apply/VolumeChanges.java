@@ -108,7 +108,7 @@ final class VolumeChanges {
         Optional<VolumeRow> row =
                 tables.volumes()
                         .get(e.volume())
-                        .filter(v -> !v.deleted() && v.policy().equals(e.expected()));
+                        .filter(v -> Views.hasName(tables, v) && v.policy().equals(e.expected()));
         if (row.isEmpty()) {
             return new Stale("volume " + e.volume() + " is gone, or was changed meanwhile");
         }
@@ -120,15 +120,18 @@ final class VolumeChanges {
         Optional<VolumeRow> row =
                 tables.volumes()
                         .get(e.volume())
-                        .filter(v -> !v.deleted() && v.lease().equals(e.expected()));
+                        .filter(v -> e.snapshots() ? Views.hasName(tables, v) : !v.deleted())
+                        .filter(v -> v.lease().equals(e.expected()));
         if (row.isEmpty()) {
             return new Stale("volume " + e.volume() + " is gone or was granted meanwhile");
         }
         VolumeRow volume = row.get();
-        if (!e.snapshots() && !Views.keptSnapshots(tables, volume.id()).isEmpty()) {
+        if (!e.snapshots()
+                && !e.keepSnapshots()
+                && !Views.keptSnapshots(tables, volume.id()).isEmpty()) {
             return new Stale("volume " + e.volume() + " got a snapshot meanwhile");
         }
-        CloneReferences.delete(tables, volume);
+        CloneReferences.delete(tables, volume, e.keepSnapshots());
         return new Applied(new Answer.Done());
     }
 

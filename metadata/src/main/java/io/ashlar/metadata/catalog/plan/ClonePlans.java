@@ -8,8 +8,10 @@ import io.ashlar.metadata.catalog.plan.Decision.Answered;
 import io.ashlar.metadata.catalog.plan.Decision.Proposed;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Origin;
+import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
@@ -31,7 +33,7 @@ final class ClonePlans {
         if (repeated.isPresent()) {
             return repeated.get();
         }
-        VolumeRow parent = SnapshotPlans.volume(tables, c.volume());
+        VolumeRow parent = Views.namedOrRetained(tables, c.volume());
         SnapshotRow snapshot = SnapshotPlans.snapshot(tables, parent, c.snapshot());
         if (!snapshot.taken()) {
             throw new Refusal(
@@ -96,5 +98,20 @@ final class ClonePlans {
                     "a mirror of volume '%s' is not in sync yet".formatted(volume.name()));
         }
         return new Proposed(new Event.OriginLeft(c.volume(), c.epoch()));
+    }
+
+    static Decision flatten(TablesView tables, LeaderView leader, Command.FlattenVolume c) {
+        VolumeRow volume = VolumePlans.existing(tables, c.volume());
+        if (volume.origin().isEmpty() || volume.flattening()) {
+            return new Answered(new Answer.Done());
+        }
+        SnapshotPlans.checkServers(tables, leader.reports(), ServerReport.FLATTEN, "flattening");
+        return new Proposed(new Event.FlattenRequested(c.volume()));
+    }
+
+    static Decision trimmed(TablesView tables, Command.RecordTrimmed c) {
+        return tables.volumes().get(c.volume()).filter(VolumeRow::needsTrim).isPresent()
+                ? new Proposed(new Event.VolumeTrimmed(c.volume()))
+                : new Answered(new Answer.Done());
     }
 }

@@ -72,10 +72,13 @@ public final class CommandPlanner {
             case Command.RemoveRunner c -> JobPlans.remove(tables, c);
             case Command.CloneSnapshot c -> ClonePlans.clone(tables, leader, c);
             case Command.OriginCopied c -> ClonePlans.copied(tables, c);
+            case Command.FlattenVolume c -> ClonePlans.flatten(tables, leader, c);
+            case Command.RecordTrimmed c -> ClonePlans.trimmed(tables, c);
             case Command.PublishVolume c -> PublicationPlans.publish(tables, leader, c);
             case Command.UnpublishVolume c -> PublicationPlans.unpublish(tables, c);
             case Command.DeleteVolume c -> VolumePlans.delete(tables, c);
             case Command.RegisterServer c -> ServerPlans.register(tables, leader, c);
+            case Command.SetDeviceSlow c -> ServerPlans.slow(tables, c);
             case Command.ReportDevice c -> ServerPlans.report(tables, c);
             case Command.RecordFlushes c -> RollbackPlans.recordFlushes(tables, c);
             case Command.ReportRollback c -> RollbackPlans.reportRollback(tables, c);
@@ -86,10 +89,17 @@ public final class CommandPlanner {
             case Command.ChangeMembers c -> MemberPlans.change(c);
             case Command.OverrideInSync c -> OverridePlans.override(tables, c);
             case Command.FormCluster c -> formCluster(tables, c);
+            case Command.EnterMaintenance c -> MaintenancePlans.enter(tables, leader, c);
+            case Command.ExitMaintenance c -> MaintenancePlans.exit(tables, c);
+            case Command.ExpireMaintenance c -> MaintenancePlans.expire(tables, c);
             case Command.DrainServer c -> ServerPlans.drain(tables, c);
             case Command.RemoveServer c -> RemovalPlans.server(tables, c);
+            case Command.SetDeviceClass c -> DeviceClassPlans.set(tables, leader, c);
             case Command.RemoveDevice c -> RemovalPlans.device(tables, c);
             case Command.PlanMirrors c -> MirrorPlans.plan(tables, c);
+            case Command.MoveMirrors c -> MovePlans.move(tables, leader, c);
+            case Command.DrainDevice c -> MovePlans.drain(tables, leader, c);
+            case Command.SwitchBalancer c -> MovePlans.switchBalancer(tables, c);
             case Command.Configure c ->
                     tables.cluster().settings().equals(c.settings())
                             ? new Answered(new Answer.Done())

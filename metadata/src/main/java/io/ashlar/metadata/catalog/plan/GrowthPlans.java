@@ -72,7 +72,7 @@ final class GrowthPlans {
                                         device.path(),
                                         at.server(),
                                         new ByteSize(more),
-                                        Placement.OVERCOMMIT));
+                                        DeviceRow.OVERCOMMIT));
             }
         }
     }

@@ -50,6 +50,9 @@ final class LeasePlans {
                                         LeaseRule.describeHolder(tables, volume)
                                                 + "; attach there, or hand it over"));
         KeyHolders.check(leader.reports(), volume, c.holder().server());
+        if (!c.force()) {
+            MaintenancePlans.checkLease(tables, leader, volume, c.holder().server());
+        }
         return new Proposed(new Event.LeaseGranted(c.volume(), lease.epoch(), c.holder(), basis));
     }
 
@@ -57,6 +60,7 @@ final class LeasePlans {
      * Refuses a coordinator whose version lacks a feature that the volume uses. Without support for
      * snapshots, it would resync mirrors without their snapshots. Without support for publications,
      * it would admit every client. Without support for encryption, it would store plaintext.
+     * Without support for a minimum number of copies, it would acknowledge writes on fewer.
      */
     private static void checkAbilities(
             TablesView tables, LeaderView leader, VolumeRow volume, ServerId server) {
@@ -71,6 +75,9 @@ final class LeasePlans {
                                     volume.name(),
                                     encrypted ? "encrypted" : published ? "published" : "a clone",
                                     server));
+        }
+        if (volume.policy().minCopies() > 1) {
+            checkMinCopies(volume, server, Optional.ofNullable(report));
         }
         if (report != null && report.abilities() < ServerReport.ENCRYPTION && encrypted) {
             throw new Refusal(
@@ -92,6 +99,25 @@ final class LeasePlans {
                     ErrorCode.WRONG_VERSION,
                     "volume '%s' is published to nodes, and server '%s' runs a version that does not restrict access to them: upgrade it"
                             .formatted(volume.name(), server));
+        }
+    }
+
+    private static void checkMinCopies(
+            VolumeRow volume, ServerId server, Optional<ServerReport> report) {
+        String rule =
+                "volume '%s' requires %d copies of each write"
+                        .formatted(volume.name(), volume.policy().minCopies());
+        if (report.isEmpty()) {
+            throw new Refusal(
+                    ErrorCode.UNAVAILABLE,
+                    "%s, and server '%s' has not yet reported whether it supports that: try again in a moment"
+                            .formatted(rule, server));
+        }
+        if (report.get().abilities() < ServerReport.BALANCING) {
+            throw new Refusal(
+                    ErrorCode.WRONG_VERSION,
+                    "%s, and server '%s' runs a version that does not enforce that: upgrade it"
+                            .formatted(rule, server));
         }
     }
 

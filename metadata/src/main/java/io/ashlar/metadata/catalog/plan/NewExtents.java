@@ -22,14 +22,15 @@ record NewExtents(List<ExtentRow> extents, List<LocationRow> locations) {
      * @throws Refusal if there are too few servers, or they have too little capacity
      */
     static NewExtents from(int from, VolumeRow volume, Counters next, Placement placement) {
-        int copies = volume.policy().mirrors();
-        placement.checkServers(volume.name(), copies);
+
+        placement.checkServers(volume.name(), volume.policy());
         List<ExtentRow> extents = new ArrayList<>();
         List<LocationRow> locations = new ArrayList<>();
         long mirror = next.nextMirror();
         for (int i = from; i < volume.extents().size(); i++) {
             List<MirrorId> mirrors = new ArrayList<>();
-            for (DeviceRow d : placement.place(volume.name(), copies, volume.extentSize(i))) {
+            for (DeviceRow d :
+                    placement.place(volume.name(), volume.policy(), volume.extentSize(i))) {
                 MirrorId id = new MirrorId(mirror++);
                 mirrors.add(id);
                 locations.add(new LocationRow(id, volume.extents().get(i), d.server(), d.id()));

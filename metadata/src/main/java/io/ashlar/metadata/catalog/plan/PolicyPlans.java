@@ -1,29 +1,44 @@
 package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Decision.Answered;
 import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.rules.Eligibility;
 import io.ashlar.metadata.catalog.rules.KeyHolders;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Placement;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
  * Validates changes of a volume's policy, and turns them into log events. The policy consists of
- * the mirror count, the rate limits and the wrapped encryption key.
+ * the mirror count, the rules for the mirrors, the rate limits and the wrapped encryption key.
  */
 final class PolicyPlans {
 
     private PolicyPlans() {}
 
     static Decision configure(TablesView tables, LeaderView leader, Command.ConfigureVolume c) {
-        VolumeRow row = VolumePlans.existing(tables, c.volume());
+        // The kept snapshots of a deleted volume still need its key, so that can be rewrapped.
+        VolumeRow row =
+                tables.volumes()
+                        .get(c.volume())
+                        .filter(volume -> Views.hasName(tables, volume))
+                        .filter(_ -> c.next().withKey(c.expected().key()).equals(c.expected()))
+                        .orElseGet(() -> VolumePlans.existing(tables, c.volume()));
         if (row.policy().equals(c.next())) {
             return new Answered(new Answer.Volume(Views.volume(tables, row.id()).orElseThrow()));
         }
@@ -51,9 +66,52 @@ final class PolicyPlans {
                     row.policy().key().orElseThrow(),
                     c.next().key().orElseThrow());
         }
-        if (c.next().mirrors() > row.policy().mirrors()) {
-            Placement.over(tables, leader.cutOff()).checkServers(row.name(), c.next().mirrors());
+        if (c.next().hasMirrorRules() && !c.next().sameMirrorRules(row.policy())) {
+            checkServersSupportRules(tables, leader);
+        }
+        boolean stricter =
+                (c.next().strictZones() && !row.policy().strictZones())
+                        || (c.next().deviceClass().isPresent()
+                                && !c.next().deviceClass().equals(row.policy().deviceClass()));
+        if (stricter || c.next().mirrors() > row.policy().mirrors()) {
+            Placement placement = Placement.over(tables, leader);
+            placement.checkServers(row.name(), c.next());
+            if (stricter) {
+                checkMovesFit(tables, placement, row, c.next());
+            }
         }
         return new Proposed(new Event.VolumeConfigured(row.id(), row.policy(), c.next()));
+    }
+
+    /** Refuses a policy if a mirror that it rejects has no device to move to. */
+    private static void checkMovesFit(
+            TablesView tables, Placement placement, VolumeRow volume, VolumePolicy next) {
+        for (ExtentId id : volume.extents()) {
+            ExtentRow extent = tables.extents().get(id).orElseThrow();
+            long bytes = volume.extentSize(extent.index());
+            Set<ServerId> servers = new HashSet<>();
+            Set<String> zones = new HashSet<>();
+            for (MirrorId mirror : Eligibility.compliant(tables, next, extent.mirrors())) {
+                servers.add(tables.locations().get(mirror).orElseThrow().server());
+            }
+            while (servers.size() < next.mirrors()) {
+                servers.forEach(
+                        server -> zones.add(tables.servers().get(server).orElseThrow().zone()));
+                servers.add(
+                        placement
+                                .placeOne(next, servers, zones, bytes)
+                                .orElseThrow(() -> Placement.noSpace(volume.name(), next, bytes))
+                                .server());
+            }
+        }
+    }
+
+    /** Refuses a device class, strict zones or a minimum of copies while a live server is older. */
+    static void checkServersSupportRules(TablesView tables, LeaderView leader) {
+        SnapshotPlans.checkServers(
+                tables,
+                leader.reports(),
+                ServerReport.BALANCING,
+                "device classes, strict zones and a minimum number of copies");
     }
 }

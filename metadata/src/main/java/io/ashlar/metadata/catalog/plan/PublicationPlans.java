@@ -28,7 +28,7 @@ final class PublicationPlans {
     private PublicationPlans() {}
 
     static Decision publish(TablesView tables, LeaderView leader, Command.PublishVolume c) {
-        VolumeRow volume = SnapshotPlans.volume(tables, c.volume());
+        VolumeRow volume = Views.named(tables, c.volume());
         if (c.node().isEmpty() || c.node().length() > MAX_NODE_NAME) {
             throw new Refusal(
                     ErrorCode.INVALID,
@@ -81,7 +81,7 @@ final class PublicationPlans {
     }
 
     static Decision unpublish(TablesView tables, Command.UnpublishVolume c) {
-        VolumeRow volume = SnapshotPlans.volume(tables, c.volume());
+        VolumeRow volume = Views.named(tables, c.volume());
         Publications now = volume.publications();
         boolean existing =
                 now.rows().stream()

@@ -14,6 +14,7 @@ import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 import java.util.Set;
@@ -85,7 +86,12 @@ final class RemovalPlans {
                             DeviceMirror.first(device),
                             DeviceMirror.last(device),
                             (key, at) -> {
-                                String name = Views.name(tables, at.volume());
+                                VolumeRow volume = tables.volumes().get(at.volume()).orElseThrow();
+                                String name =
+                                        volume.deleted()
+                                                ? volume.name()
+                                                        + " (deleted, but kept until its snapshots are deleted and their clones are flattened or deleted)"
+                                                : volume.name();
                                 volumes.add(name);
                                 ExtentRow extent = tables.extents().get(at.extent()).orElseThrow();
                                 if (extent.inSync().equals(List.of(key.mirror()))) {

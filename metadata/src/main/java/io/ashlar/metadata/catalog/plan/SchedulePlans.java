@@ -43,7 +43,7 @@ final class SchedulePlans {
                             .formatted(SnapshotPlans.MAX_PER_GROUP, names.size()));
         }
         List<VolumeId> volumes =
-                names.stream().map(name -> SnapshotPlans.volume(tables, name).id()).toList();
+                names.stream().map(name -> Views.named(tables, name).id()).toList();
         if (new HashSet<>(volumes).size() < volumes.size()) {
             throw new Refusal(ErrorCode.INVALID, "the same volume is listed twice");
         }

@@ -67,7 +67,8 @@ final class ServerPlans {
                         c.nbdAddress(),
                         ServerState.ALIVE,
                         c.nonce(),
-                        known.filter(ServerRow::draining).isPresent());
+                        known.filter(ServerRow::draining).isPresent(),
+                        known.flatMap(ServerRow::maintenance));
         List<DeviceRow> devices = devices(tables, c);
         if (known.equals(Optional.of(row)) && devicesUnchanged(tables, devices)) {
             return new Answered(new Answer.Registered(cluster));
@@ -117,14 +118,15 @@ final class ServerPlans {
                                     .map(DeviceRow::generation)
                                     .orElse(DeviceGeneration.NONE)
                             : d.generation();
-            rows.add(
+            DeviceRow row =
                     new DeviceRow(
                             d.id(),
                             c.server(),
                             d.path(),
                             d.capacityBytes(),
                             DeviceState.ONLINE,
-                            generation));
+                            generation);
+            rows.add(tables.devices().get(d.id()).map(row::withSettingsOf).orElse(row));
         }
         for (DeviceRow known : tables.devices().rows()) {
             if (known.server().equals(c.server()) && !offered.contains(known.id())) {
@@ -149,6 +151,17 @@ final class ServerPlans {
                                 "server '%s' has no device %s".formatted(server, device)));
     }
 
+    static Decision slow(TablesView tables, Command.SetDeviceSlow c) {
+        DeviceRow row =
+                tables.devices()
+                        .get(c.device())
+                        .orElseThrow(
+                                () -> new Refusal(ErrorCode.NOT_FOUND, "no device " + c.device()));
+        return row.slow() == c.slow()
+                ? new Answered(new Answer.Done())
+                : new Proposed(new Event.DeviceSlowChanged(c.device(), c.slow(), c.evidence()));
+    }
+
     static Decision report(TablesView tables, Command.ReportDevice c) {
         DeviceRow row = device(tables, c.server(), c.device());
         DeviceState state = c.failed() ? DeviceState.FAILED : DeviceState.ONLINE;
@@ -157,12 +170,14 @@ final class ServerPlans {
                 : new Proposed(new Event.DeviceReported(c.server(), c.device(), state));
     }
 
+    static ServerRow server(TablesView tables, ServerId server) {
+        return tables.servers()
+                .get(server)
+                .orElseThrow(() -> new Refusal(ErrorCode.NOT_FOUND, "no server '" + server + "'"));
+    }
+
     static Decision drain(TablesView tables, Command.DrainServer c) {
-        ServerRow row =
-                tables.servers()
-                        .get(c.server())
-                        .orElseThrow(() ->
-                                new Refusal(ErrorCode.NOT_FOUND, "no server '" + c.server() + "'"));
+        ServerRow row = server(tables, c.server());
         return row.draining() == c.draining()
                 ? new Answered(new Answer.Done())
                 : new Proposed(new Event.ServerDraining(c.server(), c.draining()));

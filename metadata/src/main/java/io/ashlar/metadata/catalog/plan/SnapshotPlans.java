@@ -8,6 +8,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Decision.Answered;
 import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.rules.FlattenRule;
 import io.ashlar.metadata.catalog.rules.JobRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
@@ -35,7 +36,7 @@ import java.util.Optional;
 public final class SnapshotPlans {
 
     /** The maximum number of snapshots of a volume. It bounds the size of a volume's view. */
-    public static final int MAX_PER_VOLUME = 250;
+    public static final int MAX_PER_VOLUME = FlattenRule.MAX_SNAPSHOTS;
 
     /** The maximum number of snapshots in a request. It bounds the size of an event. */
     public static final int MAX_PER_REQUEST = 1000;
@@ -73,7 +74,7 @@ public final class SnapshotPlans {
         long next = tables.cluster().next().nextVolume();
         List<SnapshotRow> rows = new ArrayList<>();
         for (Command.WantedSnapshot wanted : snapshots) {
-            VolumeRow volume = volume(tables, wanted.volume());
+            VolumeRow volume = Views.named(tables, wanted.volume());
             VolumePlans.checkName("snapshot", wanted.name());
             List<SnapshotRow> others = new ArrayList<>(Views.snapshots(tables, volume.id()));
             int before = others.size();
@@ -137,13 +138,6 @@ public final class SnapshotPlans {
             rows.add(row.get());
         }
         return new Answer.Snapshots(rows);
-    }
-
-    static VolumeRow volume(TablesView tables, String name) {
-        return tables.names()
-                .get(name)
-                .flatMap(tables.volumes()::get)
-                .orElseThrow(() -> new Refusal(ErrorCode.NOT_FOUND, "no volume '" + name + "'"));
     }
 
     private static void checkFree(
@@ -286,7 +280,7 @@ public final class SnapshotPlans {
     }
 
     static Decision delete(TablesView tables, Command.DeleteSnapshot c) {
-        VolumeRow volume = volume(tables, c.volume());
+        VolumeRow volume = Views.namedOrRetained(tables, c.volume());
         SnapshotRow row = snapshot(tables, volume, c.name());
         return new Proposed(new Event.SnapshotDeleted(volume.id(), row.id()));
     }

@@ -72,12 +72,20 @@ final class VolumePlans {
         if (tables.names().get(c.name()).isPresent()) {
             throw new Refusal(
                     ErrorCode.ALREADY_EXISTS,
-                    "volume '" + c.name() + "' exists; choose another name or delete it first");
+                    Views.namedOrRetained(tables, c.name()).deleted()
+                            ? "deleted volume '%s' still has snapshots; choose another name or delete them first"
+                                    .formatted(c.name())
+                            : "volume '"
+                                    + c.name()
+                                    + "' exists; choose another name or delete it first");
         }
         if (c.policy().key().isPresent()) {
             SnapshotPlans.checkServers(
                     tables, leader.reports(), ServerReport.ENCRYPTION, "encrypted volumes");
             KeyHolders.checkAnyServerHas(tables, leader.reports(), c.policy().key().get());
+        }
+        if (c.policy().hasMirrorRules()) {
+            PolicyPlans.checkServersSupportRules(tables, leader);
         }
         long extentBytes = extentBytes(c);
         int extents = extents(c.name(), c.sizeBytes(), extentBytes);
@@ -184,12 +192,20 @@ final class VolumePlans {
     }
 
     static Decision delete(TablesView tables, Command.DeleteVolume c) {
-        VolumeId id =
-                tables.names()
-                        .get(c.name())
-                        .orElseThrow(() ->
-                                new Refusal(ErrorCode.NOT_FOUND, "no volume '" + c.name() + "'"));
-        VolumeRow row = tables.volumes().get(id).orElseThrow();
+        if (c.snapshots() && c.keepSnapshots()) {
+            throw new Refusal(
+                    ErrorCode.INVALID,
+                    "the snapshots of volume '%s' cannot be both deleted and kept"
+                            .formatted(c.name()));
+        }
+        VolumeRow row =
+                c.snapshots()
+                        ? Views.namedOrRetained(tables, c.name())
+                        : Views.named(tables, c.name());
+        VolumeId id = row.id();
+        if (row.deleted()) {
+            return new Proposed(new Event.VolumeDeleted(id, row.lease(), true));
+        }
         if (!c.force() && LeaseRule.basis(tables, row.lease()).isEmpty()) {
             throw new Refusal(
                     ErrorCode.IN_USE,
@@ -203,10 +219,13 @@ final class VolumePlans {
                             .formatted(c.name(), row.publications().rows().getFirst().node()));
         }
         int snapshots = Views.keptSnapshots(tables, id).size();
+        if (snapshots > 0 && c.keepSnapshots()) {
+            return new Proposed(new Event.VolumeDeleted(id, row.lease(), false, true));
+        }
         if (snapshots > 0 && !c.snapshots()) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
-                    "volume '%s' has %d snapshot%s, which would be deleted with it: delete %s first, or add --snapshots"
+                    "volume '%s' has %d snapshot%s, which would be deleted with it: delete %s first, or add --snapshots or --keep-snapshots"
                             .formatted(
                                     c.name(),
                                     snapshots,

@@ -5,26 +5,30 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.rules.Availability;
+import io.ashlar.metadata.catalog.rules.FlattenRule;
 import io.ashlar.metadata.catalog.rules.KeyHolders;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.LeaseRule;
-import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.CoordinatorChoice;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * Finds volumes with pending work for a coordinator: a resync, a mirror move, an in-sync set that
- * an operator has replaced, a requested snapshot, or a clone that must copy blocks from its parent
- * snapshot. If such a volume has no coordinator, a server must take it over. Otherwise its
- * coordinator must reread the volume's metadata to learn of the work.
+ * an operator has replaced, a requested snapshot, a deleted volume to trim, or a clone that must
+ * copy blocks from its parent snapshot. If such a volume has no coordinator, a server must take it
+ * over. Otherwise its coordinator must reread the volume's metadata to learn of the work.
  */
 public final class CoordinatorWork {
 
@@ -75,7 +79,10 @@ public final class CoordinatorWork {
         return LeaseRule.basis(tables, volume.lease()).isPresent();
     }
 
-    /** Chooses a server that has an in-sync mirror of the first extent with pending work. */
+    /**
+     * Chooses a server that has an in-sync mirror of the first extent with pending work. If none of
+     * those has the master key of the volume, chooses another server that has it.
+     */
     private static Optional<ServerId> candidateCoordinator(
             TablesView tables,
             LeaderView leader,
@@ -86,13 +93,15 @@ public final class CoordinatorWork {
             return Optional.empty();
         }
         boolean requested =
-                snapshotting.contains(volume.id()) || Views.mustCopyFromParent(tables, volume);
+                snapshotting.contains(volume.id()) || FlattenRule.mustCopy(tables, volume);
+        boolean trim = volume.needsTrim() && canTrim(tables, leader);
         for (ExtentId id : volume.extents()) {
             ExtentRow extent = tables.extents().get(id).orElseThrow();
             // An out-of-sync mirror counts as work only if it is reachable. Otherwise the volume
             // would be taken over again and again without progress.
             boolean work =
                     requested
+                            || trim
                             || extent.overridden()
                             || !extent.rolledBack().isEmpty()
                             || retirable(extent, volume)
@@ -103,17 +112,34 @@ public final class CoordinatorWork {
             if (!work) {
                 continue;
             }
-            Optional<ServerId> member =
+            List<ServerRow> members =
                     extent.current().stream()
                             .map(mirror -> serverOf(tables, mirror))
+                            .distinct()
                             .filter(availability::has)
-                            .filter(at -> KeyHolders.canServe(leader.reports(), volume, at))
-                            .min(Comparator.naturalOrder());
-            if (member.isPresent()) {
-                return member;
+                            .map(at -> tables.servers().get(at).orElseThrow())
+                            .toList();
+            if (!members.isEmpty()) {
+                Predicate<ServerRow> able =
+                        row ->
+                                availability.has(row.id())
+                                        && KeyHolders.canServe(leader.reports(), volume, row.id());
+                // Mirrors are placed and moved regardless of which servers have the master key.
+                List<ServerRow> candidates =
+                        members.stream().anyMatch(able) ? members : tables.servers().rows();
+                return new CoordinatorChoice(volume.id(), Optional.empty(), Set.of())
+                        .best(candidates.stream().filter(able).toList());
             }
         }
         return Optional.empty();
+    }
+
+    /** Whether any server would trim a deleted volume, and the metadata peers can record that. */
+    private static boolean canTrim(TablesView tables, LeaderView leader) {
+        return (tables.tally().level() >= Event.VolumeTrimmed.LEVEL
+                        || leader.peersBelow(Event.VolumeTrimmed.LEVEL).isEmpty())
+                && leader.reports().values().stream()
+                        .allMatch(report -> report.abilities() >= ServerReport.FLATTEN);
     }
 
     /** A retiring mirror is resynced only while too few other mirrors are in sync. */
@@ -159,7 +185,7 @@ public final class CoordinatorWork {
     private static boolean isReplanned(
             TablesView tables, VolumeRow volume, Set<VolumeId> snapshotting) {
         return volume.deleted()
-                || Views.mustCopyFromParent(tables, volume)
+                || FlattenRule.mustCopy(tables, volume)
                 || snapshotting.contains(volume.id())
                 || volume.outgrown()
                 || volume.extents().stream().anyMatch(id -> moves(tables, volume, id));

@@ -1,6 +1,7 @@
 package io.ashlar.metadata.catalog.query;
 
 import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.model.ExtentRow;
@@ -9,6 +10,7 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Counts the in-sync and the reachable mirrors of volumes. The two counts can differ: a mirror
@@ -31,13 +33,20 @@ final class Health {
         int reachable = Integer.MAX_VALUE;
         for (ExtentId id : volume.extents()) {
             ExtentRow extent = tables.extents().get(id).orElseThrow();
-            inSync = Math.min(inSync, extent.current().size());
+            inSync = Math.min(inSync, copies(extent, extent.current().stream()));
             reachable =
                     Math.min(
                             reachable,
-                            (int) extent.current().stream().filter(availability::has).count());
+                            copies(extent, extent.current().stream().filter(availability::has)));
         }
         return new VolumeHealth(inSync, reachable);
+    }
+
+    /** Two mirrors share a server only while one of them is retiring. */
+    private int copies(ExtentRow extent, Stream<MirrorId> mirrors) {
+        return extent.retiring().isEmpty()
+                ? (int) mirrors.count()
+                : Availability.copies(tables, mirrors);
     }
 
     /** Returns the servers with a rolled-back mirror of the volume, sorted by name. */

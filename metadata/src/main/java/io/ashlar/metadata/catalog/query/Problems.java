@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.query;
 
+import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.rules.Availability;
@@ -16,6 +17,9 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeExtent;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -25,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds and describes the conditions that need an operator's attention. */
 public final class Problems {
@@ -59,7 +64,10 @@ public final class Problems {
         return availability;
     }
 
-    /** Describes the first ten degraded volumes, sorted by name. */
+    /**
+     * Describes the first ten volumes whose writes wait, and the first ten degraded ones, each
+     * sorted by name.
+     */
     public List<Problem> ofVolumes(Set<VolumeId> degraded) {
         List<VolumeRow> first =
                 degraded.size() > MANY_VOLUMES
@@ -69,7 +77,12 @@ public final class Problems {
                                 .sorted(Comparator.comparing(VolumeRow::name))
                                 .limit(MAX_LISTED_VOLUMES)
                                 .toList();
-        return first.stream().map(this::degraded).toList();
+        return Stream.concat(
+                        CopyShortage.find(tables, degraded, availability.missing()).stream()
+                                .limit(MAX_LISTED_VOLUMES)
+                                .map(CopyShortage::problem),
+                        first.stream().map(this::degraded))
+                .toList();
     }
 
     /** Scans the name index, which finds the first ten quickly when many volumes are degraded. */
@@ -100,9 +113,13 @@ public final class Problems {
         return new Problem(
                 Problem.DEGRADED,
                 volume.name(),
-                "volume '%s' has %d of %d mirrors%s"
+                "%s has %d of %d mirrors%s"
                         .formatted(
-                                volume.name(),
+                                volume.deleted()
+                                        ? "deleted volume '"
+                                                + volume.name()
+                                                + "', which is kept for its snapshots or their clones,"
+                                        : "volume '" + volume.name() + "'",
                                 reachable,
                                 volume.policy().mirrors(),
                                 causes.isEmpty() ? "; the others are being resynced" : causes));
@@ -116,9 +133,10 @@ public final class Problems {
             report.unreached().forEach(u -> named.add(u.server()));
         }
         for (ServerRow server : tables.servers().rows()) {
-            if (named.contains(server.id())) {
+            if (named.contains(server.id()) && !server.inMaintenance()) {
                 unreached(server).ifPresent(problems::add);
             }
+            maintenance(server).ifPresent(problems::add);
             if (server.draining()) {
                 stuck(server).ifPresent(problems::add);
             }
@@ -126,12 +144,51 @@ public final class Problems {
         return problems;
     }
 
+    private static String utc(long millis) {
+        LocalDateTime time = LocalDateTime.ofEpochSecond(millis / 1000, 0, ZoneOffset.UTC);
+        return DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(time) + "Z";
+    }
+
+    private static Optional<Problem> maintenance(ServerRow server) {
+        String exit = "'ashlar server maintenance exit " + server.id() + "'";
+        return server.maintenance()
+                .map(window -> {
+                    String until = utc(window.untilMillis());
+                    return window.expired()
+                            ? new Problem(
+                                    Problem.MAINTENANCE_EXPIRED,
+                                    server.id().name(),
+                                    "the maintenance mode of server '%s' expired at %s, so repair is no longer delayed: run %s, or enter it again"
+                                            .formatted(server.id(), until, exit))
+                            : new Problem(
+                                    Problem.MAINTENANCE,
+                                    server.id().name(),
+                                    "server '%s' is in maintenance mode until %s: when the work is done, run %s"
+                                            .formatted(server.id(), until, exit));
+                });
+    }
+
     /**
-     * Describes the problems of servers, and scheduled snapshots and backups that failed or are
-     * overdue.
+     * Describes the problems of servers, blocked copies, and scheduled snapshots and backups that
+     * failed or are overdue.
      */
     public List<Problem> ofServersAndSchedules() {
         List<Problem> problems = ofServers();
+        tables.devices().rows().stream()
+                .filter(device -> device.slow() && !availability.missing().contains(device.id()))
+                .map(Problems::slow)
+                .forEach(problems::add);
+        leader.reports().values().stream()
+                .flatMap(report -> report.load().unreadable().stream())
+                .flatMap(range ->
+                        tables
+                                .volumes()
+                                .get(range.volume())
+                                .map(volume -> range.problem(volume.name()))
+                                .stream())
+                .sorted(Comparator.comparing(Problem::subject))
+                .limit(MAX_LISTED_VOLUMES)
+                .forEach(problems::add);
         for (ScheduleRow schedule : tables.schedules().rows()) {
             if (!schedule.failure().isEmpty()) {
                 for (VolumeId volume : schedule.volumes()) {
@@ -148,6 +205,14 @@ public final class Problems {
         }
         problems.addAll(JobLists.problems(tables, leader.nowMillis()));
         return problems;
+    }
+
+    private static Problem slow(DeviceRow device) {
+        return new Problem(
+                Problem.SLOW_DEVICE,
+                device.server().name(),
+                "device %s of server '%s' is much slower than the others of its class, and delays writes; check its disk, or move its mirrors with 'ashlar device drain %s %s'"
+                        .formatted(device.path(), device.server(), device.server(), device.path()));
     }
 
     /**
@@ -210,17 +275,18 @@ public final class Problems {
      * Describes mirrors that cannot leave a draining server, because no other server can take them.
      */
     private Optional<Problem> stuck(ServerRow server) {
-        Placement placement = Placement.over(tables, leader.cutOff());
+        Placement placement = Placement.over(tables, leader);
         long stuck = 0;
         Optional<VolumeRow> example = Optional.empty();
         List<VolumeExtent> placed = placed(server.id());
         for (VolumeExtent at : placed) {
             ExtentRow extent = tables.extents().get(at.extent()).orElseThrow();
             VolumeRow volume = tables.volumes().get(at.volume()).orElseThrow();
-            Set<ServerId> staying = staying(extent);
+            List<MirrorId> staying = staying(extent);
             if (staying.size() < volume.policy().mirrors()
                     && placement
-                            .placeOne(staying, Set.of(), volume.extentSize(extent.index()))
+                            .placeBeside(
+                                    volume.policy(), staying, volume.extentSize(extent.index()))
                             .isEmpty()) {
                 stuck++;
                 example = example.or(() -> Optional.of(volume));
@@ -229,17 +295,22 @@ public final class Problems {
         String mirrors = (placed.size() == MAX_CHECKED_MIRRORS ? "at least " : "") + stuck;
         return example.map(volume -> {
             int wanted = volume.policy().mirrors();
-            boolean few = placement.usable().size() < wanted;
+            Set<ServerId> usable = placement.usable(volume.policy());
+            boolean few = usable.size() < wanted;
             String why =
                     few
                             ? "volume '%s' needs %d servers, and without this one %d can hold mirrors (%s)"
                                     .formatted(
                                             volume.name(),
                                             wanted,
-                                            placement.usable().size(),
-                                            Placement.names(placement.usable()))
-                            : "no device of another server has room for the mirrors of volume '%s'"
-                                    .formatted(volume.name());
+                                            usable.size(),
+                                            Placement.names(usable))
+                            : "no device of another server has room for the mirrors of volume '%s'%s"
+                                    .formatted(
+                                            volume.name(),
+                                            volume.policy().strictZones()
+                                                    ? " in a separate zone"
+                                                    : "");
             return new Problem(
                     Problem.STUCK,
                     server.id().name(),
@@ -269,12 +340,14 @@ public final class Problems {
         return placed;
     }
 
-    /** Returns the servers that store a mirror of the extent and are not draining. */
-    private Set<ServerId> staying(ExtentRow extent) {
+    /** Returns the mirrors of the extent whose servers are not draining. */
+    private List<MirrorId> staying(ExtentRow extent) {
         return extent.mirrors().stream()
-                .map(mirror -> tables.locations().get(mirror).orElseThrow().server())
-                .filter(id -> !tables.servers().get(id).orElseThrow().draining())
-                .collect(Collectors.toSet());
+                .filter(mirror -> {
+                    ServerId server = tables.locations().get(mirror).orElseThrow().server();
+                    return !tables.servers().get(server).orElseThrow().draining();
+                })
+                .toList();
     }
 
     /** Returns the servers that report that they cannot reach this one. */

@@ -46,7 +46,7 @@ public final class VolumeLists {
         for (int i = 0; i < names.size(); i++) {
             VolumeRow volume = tables.volumes().get(names.get(i).getValue()).orElseThrow();
             Optional<VolumeHealth> found = health.map(h -> h.of(volume));
-            if (wanted.has(volume, found)) {
+            if (wanted.has(volume, found) && (q.retained() || !volume.deleted())) {
                 volumes.add(volume);
                 found.ifPresent(healths::add);
             }

@@ -5,12 +5,14 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
+import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.table.TablesView;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Determines which servers and devices are reachable. It reads their states once, so that many
@@ -49,6 +51,27 @@ public final class Availability {
     /** Whether a mirror's device is online, on a server that is alive and not cut off. */
     public boolean has(MirrorId mirror) {
         return !missing.contains(tables.locations().get(mirror).orElseThrow().device());
+    }
+
+    /**
+     * Counts the copies among these mirrors of one extent. While a mirror moves between two devices
+     * of a server, both are in sync for a moment. They fail together, so they are one copy.
+     */
+    public static int copies(TablesView tables, Stream<MirrorId> mirrors) {
+        return (int)
+                mirrors.map(mirror -> tables.locations().get(mirror).orElseThrow().server())
+                        .distinct()
+                        .count();
+    }
+
+    /** Counts the in-sync copies of an extent that are not on these devices. */
+    public static int copies(TablesView tables, ExtentRow extent, Set<DeviceId> missing) {
+        return copies(
+                tables,
+                extent.current().stream()
+                        .filter(mirror ->
+                                !missing.contains(
+                                        tables.locations().get(mirror).orElseThrow().device())));
     }
 
     /** Returns the devices whose mirrors are unreachable. */

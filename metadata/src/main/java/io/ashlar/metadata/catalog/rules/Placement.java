@@ -1,184 +1,350 @@
 package io.ashlar.metadata.catalog.rules;
 
 import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toCollection;
 
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.catalog.rules.CandidatePool.Request;
+import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.Usage;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
- * Chooses devices for mirrors. The mirrors of an extent are always on distinct servers, and in
- * distinct zones where possible. Among the remaining devices, the one with the most unallocated
- * space wins. An instance counts its own choices, so that the extents of one volume spread out.
+ * Chooses devices for mirrors. The mirrors of an extent are always on distinct servers, on devices
+ * that the volume's policy allows, and in distinct zones where possible. Among the remaining
+ * devices, the least full are preferred ({@link Candidate#score}, {@link CandidatePool}). An
+ * instance counts its own choices, so that the extents of one volume spread out. The same tables
+ * and reports always give the same choices. Not thread-safe.
  *
- * <p>Volumes are thin-provisioned, so a device can be allocated {@link #OVERCOMMIT} times its
- * capacity. Actual space is checked on each write, where a full device returns ENOSPC (guarantee P8
- * in protocol.md).
+ * <p>Volumes are thin-provisioned, so a device can be allocated {@link DeviceRow#OVERCOMMIT} times
+ * its capacity. Actual space is checked on each write, where a full device returns ENOSPC
+ * (guarantee P8 in protocol.md).
  */
 public final class Placement {
 
-    /** The maximum ratio of a device's allocated space to its capacity. */
-    public static final int OVERCOMMIT = 10;
+    /** The most unsettled extents that are searched for copies in progress. */
+    private static final int MAX_PENDING_EXTENTS = 4096;
 
-    private static final Comparator<Candidate> MOST_FREE =
-            Comparator.<Candidate>comparingLong(c -> c.free)
+    /** The order of a new extent's mirrors. It does not depend on reports or on the hash. */
+    private static final Comparator<Candidate> MIRROR_ORDER =
+            Comparator.comparingLong(Candidate::unallocatedBytes)
                     .reversed()
-                    .thenComparingLong(c -> c.mirrors)
-                    .thenComparing(c -> c.device.server())
-                    .thenComparing(c -> c.device.id());
+                    .thenComparingLong(c -> c.usage().mirrors())
+                    .thenComparing(c -> c.device().server());
 
-    private final List<Candidate> candidates = new ArrayList<>();
-    private final Set<ServerId> usable = new TreeSet<>();
-    private final Set<ServerId> unusable = new TreeSet<>();
-
-    private Placement() {}
+    private final TablesView tables;
+    private final Map<DeviceId, Candidate> candidates = new HashMap<>();
+    private final Map<Optional<DeviceClass>, CandidatePool> pools = new HashMap<>();
 
     /**
-     * Creates a placement over the online devices of live servers that are not draining.
+     * The used and the allocated bytes of the devices with reports. Their ratio estimates how much
+     * of a mirror is written.
+     */
+    private final double usedBytes;
+
+    private double allocatedBytes;
+
+    private long seed;
+    private boolean copiesCounted;
+
+    private Placement(
+            TablesView tables,
+            Set<ServerId> cutOff,
+            Map<DeviceId, DeviceFill> fills,
+            Map<DeviceId, Usage> inFlight) {
+        this.tables = tables;
+        this.seed = tables.cluster().next().nextMirror();
+        Map<DeviceId, Usage> usage = new HashMap<>();
+        tables.usage().scan(usage::put);
+        this.usedBytes = fills.values().stream().mapToDouble(DeviceFill::usedBytes).sum();
+        this.allocatedBytes =
+                fills.keySet().stream()
+                        .mapToDouble(id -> usage.getOrDefault(id, Usage.NONE).bytes())
+                        .sum();
+
+        Map<ServerId, ServerRow> servers = new HashMap<>();
+        tables.servers().scan(servers::put);
+        for (DeviceRow device : tables.devices().rows()) {
+            ServerRow server = Objects.requireNonNull(servers.get(device.server()));
+            if (accepts(server, device) && !cutOff.contains(server.id())) {
+                Usage stored = usage.getOrDefault(device.id(), Usage.NONE);
+                Optional<DeviceFill> reported = Optional.ofNullable(fills.get(device.id()));
+                DeviceFill fill =
+                        reported.orElseGet(() ->
+                                new DeviceFill(0, device.capacityBytes())
+                                        .plus(written(stored.bytes())));
+                candidates.put(
+                        device.id(),
+                        new Candidate(
+                                device,
+                                server.zone(),
+                                fill,
+                                reported.filter(DeviceFill::full).isPresent(),
+                                stored.plus(inFlight.getOrDefault(device.id(), Usage.NONE)),
+                                0));
+            }
+        }
+    }
+
+    /** Whether a device can take new mirrors, according to its row and that of its server. */
+    public static boolean accepts(ServerRow server, DeviceRow device) {
+        return server.inService() && device.state() == DeviceState.ONLINE && !device.draining();
+    }
+
+    /**
+     * Creates a placement over the devices that {@linkplain #accepts can take mirrors}.
      *
      * @param cutOff live servers to exclude because they are partitioned from the others
+     * @param reports the heartbeat reports. The fill of a device without one is estimated
      */
-    public static Placement over(TablesView tables, Set<ServerId> cutOff) {
-        return over(tables, cutOff, Map.of());
+    public static Placement over(
+            TablesView tables, Set<ServerId> cutOff, Map<ServerId, ServerReport> reports) {
+        return new Placement(tables, cutOff, DeviceFill.of(reports), Map.of());
     }
 
     /** Creates a placement that also counts the space of volume creations in flight. */
     public static Placement over(TablesView tables, LeaderView leader) {
-        return over(tables, leader.cutOff(), leader.inFlight());
+        return new Placement(
+                tables, leader.cutOff(), DeviceFill.of(leader.reports()), leader.inFlight());
     }
 
-    private static Placement over(
-            TablesView tables, Set<ServerId> cutOff, Map<DeviceId, Usage> inFlight) {
-        Placement placement = new Placement();
-        for (DeviceRow device : tables.devices().rows()) {
-            ServerRow server = tables.servers().get(device.server()).orElseThrow();
-            if (server.state() == ServerState.ALIVE
-                    && !server.draining()
-                    && !cutOff.contains(server.id())
-                    && device.state() == DeviceState.ONLINE) {
-                Usage usage = tables.usage().get(device.id()).orElse(Usage.NONE);
-                Usage pending = inFlight.getOrDefault(device.id(), Usage.NONE);
-                placement.candidates.add(new Candidate(device, server.zone(), usage.plus(pending)));
-                placement.usable.add(server.id());
-            }
+    /** Stops considering a device, and returns this placement. */
+    public Placement exclude(DeviceId device) {
+        candidates.remove(device);
+        pools.clear();
+        return this;
+    }
+
+    /** Refuses a volume if too few servers or zones can take the mirrors of an extent. */
+    public void checkServers(String volume, VolumePolicy policy) {
+        shortage(volume, policy)
+                .ifPresent(reason -> {
+                    throw new Refusal(ErrorCode.UNPLACEABLE, reason);
+                });
+    }
+
+    /**
+     * Describes the lack of servers or zones for a volume's mirrors, and the remedy, if there is
+     * one.
+     */
+    public Optional<String> shortage(String volume, VolumePolicy policy) {
+        if (policy.deviceClass().isPresent()
+                && tables.devices().rows().stream()
+                        .noneMatch(d -> Eligibility.matchesClass(policy, d))) {
+            Set<String> classes =
+                    tables.devices().rows().stream()
+                            .flatMap(d -> d.deviceClass().stream())
+                            .map(DeviceClass::name)
+                            .collect(toCollection(TreeSet::new));
+            return Optional.of(
+                    "volume '%s' needs devices of class '%s', but no device has that class (existing classes: %s): choose another class, or assign it with 'ashlar device set-class'"
+                            .formatted(volume, policy.deviceClass().get(), names(classes)));
         }
-        tables.servers().scan((id, _) -> placement.unusable.add(id));
-        placement.unusable.removeAll(placement.usable);
-        return placement;
-    }
-
-    /** Refuses a volume that has more mirrors than there are servers to hold them. */
-    public void checkServers(String volume, int mirrors) {
-        if (usable.size() < mirrors) {
-            throw new Refusal(
-                    ErrorCode.UNPLACEABLE,
+        Set<ServerId> usable = usable(policy);
+        String ofClass = policy.deviceClass().map(c -> " of class '" + c + "'").orElse("");
+        if (usable.size() < policy.mirrors()) {
+            Set<ServerId> unusable = new TreeSet<>();
+            tables.servers().scan((id, _) -> unusable.add(id));
+            unusable.removeAll(usable);
+            return Optional.of(
                     "volume '%s' needs %d servers for its mirrors, but %d can take one now (%s)%s: start more servers, or ask for fewer mirrors"
                             .formatted(
                                     volume,
-                                    mirrors,
+                                    policy.mirrors(),
                                     usable.size(),
                                     names(usable),
                                     unusable.isEmpty()
                                             ? ""
-                                            : "; not alive, unreachable, draining or"
-                                                    + " without an online device: "
-                                                    + names(unusable)));
+                                            : "; not alive, unreachable, draining, in maintenance mode or without an online device%s: %s"
+                                                    .formatted(ofClass, names(unusable))));
         }
+        Set<String> zones =
+                eligible(policy).map(Candidate::zone).collect(toCollection(TreeSet::new));
+        if (policy.strictZones() && zones.size() < policy.mirrors()) {
+            return Optional.of(
+                    "volume '%s' has strict zones and needs %d zones for its mirrors, but %d can take one on a device%s now (%s): add servers in other zones, ask for fewer mirrors, or do without strict zones"
+                            .formatted(
+                                    volume, policy.mirrors(), zones.size(), ofClass, names(zones)));
+        }
+        return Optional.empty();
     }
 
-    /** Returns the servers that can take a mirror. */
-    public Set<ServerId> usable() {
-        return usable;
+    /** Returns the servers that can take a mirror of a volume with this policy. */
+    public Set<ServerId> usable(VolumePolicy policy) {
+        return eligible(policy).map(c -> c.device().server()).collect(toCollection(TreeSet::new));
     }
 
-    public static String names(Set<ServerId> servers) {
-        return servers.isEmpty()
+    private Stream<Candidate> eligible(VolumePolicy policy) {
+        return candidates.values().stream()
+                .filter(c -> Eligibility.matchesClass(policy, c.device()));
+    }
+
+    public static String names(Set<?> names) {
+        return names.isEmpty()
                 ? "none"
-                : servers.stream().map(ServerId::name).collect(joining(", "));
+                : names.stream().map(Object::toString).collect(joining(", "));
     }
 
-    /** Chooses a device for each mirror of an extent. Call {@link #checkServers} first. */
-    public List<DeviceRow> place(String volume, int mirrors, long bytes) {
+    /** Chooses a device for each mirror of a new extent. Call {@link #checkServers} first. */
+    public List<DeviceRow> place(String volume, VolumePolicy policy, long bytes) {
         Set<ServerId> servers = new HashSet<>();
         Set<String> zones = new HashSet<>();
-        List<DeviceRow> chosen = new ArrayList<>(mirrors);
-        for (int i = 0; i < mirrors; i++) {
-            Candidate best =
-                    best(servers, zones, bytes)
-                            .or(() -> best(servers, Set.of(), bytes))
-                            .orElseThrow(() -> noSpace(volume, mirrors, bytes));
-            best.take(bytes);
-            servers.add(best.device.server());
-            zones.add(best.zone);
-            chosen.add(best.device);
+        List<Candidate> chosen = new ArrayList<>(policy.mirrors());
+        seed += volume.hashCode();
+        for (int i = 0; i < policy.mirrors(); i++) {
+            Candidate next =
+                    take(policy, new Request(servers, zones, policy.strictZones(), bytes, false))
+                            .orElseThrow(() -> noSpace(volume, policy, bytes));
+            servers.add(next.device().server());
+            zones.add(next.zone());
+            chosen.add(next);
         }
+        return chosen.stream().sorted(MIRROR_ORDER).map(Candidate::device).toList();
+    }
+
+    /**
+     * Chooses a device to which an existing extent is copied, or returns empty if none qualifies.
+     * The copies that are already in progress count against their devices.
+     *
+     * @param notServers the servers of the extent's other mirrors
+     * @param notZones their zones, which are used only if no other zone qualifies and the policy
+     *     allows it
+     * @param bytes the size of the extent
+     */
+    public Optional<DeviceRow> placeOne(
+            VolumePolicy policy, Set<ServerId> notServers, Set<String> notZones, long bytes) {
+        if (!copiesCounted) {
+            copiesCounted = true;
+            countCopies();
+        }
+        return take(policy, new Request(notServers, notZones, policy.strictZones(), bytes, true))
+                .map(Candidate::device);
+    }
+
+    /** Like {@link #placeOne}, for an extent whose other mirrors are these. */
+    public Optional<DeviceRow> placeBeside(VolumePolicy policy, List<MirrorId> others, long bytes) {
+        Set<ServerId> servers = new HashSet<>();
+        Set<String> zones = new HashSet<>();
+        for (MirrorId mirror : others) {
+            ServerId server = tables.locations().get(mirror).orElseThrow().server();
+            servers.add(server);
+            zones.add(tables.servers().get(server).orElseThrow().zone());
+        }
+        return placeOne(policy, servers, zones, bytes);
+    }
+
+    /** Counts the mirrors that are not in sync yet, because the reports lack most of their data. */
+    private void countCopies() {
+        Map<VolumeId, VolumeRow> volumes = new HashMap<>();
+        List<Map.Entry<DeviceId, Long>> pending = new ArrayList<>();
+        for (var entry :
+                tables.unsettled()
+                        .page(new ExtentId(1), new ExtentId(Long.MAX_VALUE), MAX_PENDING_EXTENTS)) {
+            ExtentRow row = tables.extents().get(entry.getKey()).orElseThrow();
+            for (MirrorId mirror : row.mirrors()) {
+                if (row.inSync().contains(mirror) || row.retiring().contains(mirror)) {
+                    continue;
+                }
+                DeviceId target = tables.locations().get(mirror).orElseThrow().device();
+                if (candidates.containsKey(target)) {
+                    VolumeRow volume =
+                            volumes.computeIfAbsent(
+                                    row.volume(), id -> tables.volumes().get(id).orElseThrow());
+                    pending.add(Map.entry(target, volume.extentSize(row.index())));
+                }
+            }
+        }
+        allocatedBytes -= pending.stream().mapToLong(Map.Entry::getValue).sum();
+        for (Map.Entry<DeviceId, Long> copy : pending) {
+            Candidate target = Objects.requireNonNull(candidates.get(copy.getKey()));
+            update(target, target.withCopy(written(copy.getValue())));
+        }
+    }
+
+    /** Estimates the written bytes of mirrors with this total size. */
+    private long written(long bytes) {
+        return (long) (bytes * Math.min(1, usedBytes / Math.max(1, allocatedBytes)));
+    }
+
+    private Optional<Candidate> take(VolumePolicy policy, Request request) {
+        CandidatePool pool =
+                pools.computeIfAbsent(
+                        policy.deviceClass(),
+                        _ -> {
+                            CandidatePool created = new CandidatePool(request.bytes());
+                            eligible(policy).forEach(created::add);
+                            return created;
+                        });
+        Optional<Candidate> chosen = pool.choose(request, hash(seed++));
+        chosen.ifPresent(before -> {
+            Candidate after = before.withMirror(request.bytes());
+            update(before, request.copy() ? after.withCopy(written(request.bytes())) : after);
+        });
         return chosen;
     }
 
-    /** Chooses a device for one more mirror, or returns empty if none qualifies. */
-    public Optional<DeviceRow> placeOne(
-            Set<ServerId> notServers, Set<String> notZones, long bytes) {
-        Optional<Candidate> chosen =
-                best(notServers, notZones, bytes).or(() -> best(notServers, Set.of(), bytes));
-        chosen.ifPresent(candidate -> candidate.take(bytes));
-        return chosen.map(candidate -> candidate.device);
+    /** The SplitMix64 hash, which maps consecutive numbers to unrelated ones. */
+    private static long hash(long number) {
+        long bits = number + 0x9E3779B97F4A7C15L;
+        bits = (bits ^ (bits >>> 30)) * 0xBF58476D1CE4E5B9L;
+        bits = (bits ^ (bits >>> 27)) * 0x94D049BB133111EBL;
+        return bits ^ (bits >>> 31);
     }
 
-    private Optional<Candidate> best(Set<ServerId> notServers, Set<String> notZones, long bytes) {
-        return candidates.stream()
-                .filter(c -> !notServers.contains(c.device.server()))
-                .filter(c -> !notZones.contains(c.zone))
-                .filter(c -> c.fits(bytes))
-                .min(MOST_FREE);
+    private void update(Candidate before, Candidate after) {
+        candidates.put(after.device().id(), after);
+        pools.forEach((required, pool) -> {
+            if (Eligibility.matches(required, after.device())) {
+                pool.update(before, after);
+            }
+        });
+    }
+
+    /** Returns how often two devices have been compared, which measures the work done so far. */
+    public long comparisons() {
+        return pools.values().stream().mapToLong(CandidatePool::comparisons).sum();
     }
 
     /** Whether this total of allocated bytes is within the device's overcommit limit. */
     public static boolean fits(DeviceRow device, long placed) {
-        return placed / OVERCOMMIT <= device.capacityBytes();
+        return placed / DeviceRow.OVERCOMMIT <= device.capacityBytes();
     }
 
-    private Refusal noSpace(String volume, int mirrors, long bytes) {
+    /** Returns the refusal for an extent whose mirrors exceed the overcommit limit. */
+    public static Refusal noSpace(String volume, VolumePolicy policy, long bytes) {
         return new Refusal(
                 ErrorCode.NO_SPACE,
-                "volume '%s': fewer than %d servers have a device with room for %s more (a device can be overcommitted to %d times its capacity): add devices, or delete volumes"
-                        .formatted(volume, mirrors, new ByteSize(bytes), OVERCOMMIT));
-    }
-
-    private static final class Candidate {
-        final DeviceRow device;
-        final String zone;
-        long free;
-        long mirrors;
-
-        Candidate(DeviceRow device, String zone, Usage usage) {
-            this.device = device;
-            this.zone = zone;
-            this.free = device.capacityBytes() - usage.bytes();
-            this.mirrors = usage.mirrors();
-        }
-
-        boolean fits(long bytes) {
-            return Placement.fits(device, device.capacityBytes() - free + bytes);
-        }
-
-        void take(long bytes) {
-            free -= bytes;
-            mirrors++;
-        }
+                "volume '%s': fewer than %d %s have a device%s with room for %s more (a device can be overcommitted to %d times its capacity): add devices, or delete volumes"
+                        .formatted(
+                                volume,
+                                policy.mirrors(),
+                                policy.strictZones() ? "zones" : "servers",
+                                policy.deviceClass().map(c -> " of class '" + c + "'").orElse(""),
+                                new ByteSize(bytes),
+                                DeviceRow.OVERCOMMIT));
     }
 }

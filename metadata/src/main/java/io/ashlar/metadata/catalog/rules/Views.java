@@ -1,10 +1,12 @@
 package io.ashlar.metadata.catalog.rules;
 
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
@@ -52,7 +54,8 @@ public final class Views {
                 locations,
                 servers,
                 snapshots,
-                originCuts(tables, volume, snapshots));
+                originCuts(tables, volume, snapshots),
+                FlattenRule.mustCopy(tables, volume));
     }
 
     /**
@@ -68,9 +71,43 @@ public final class Views {
                 .orElse(List.of());
     }
 
+    /** Finds the volume that has this name, and refuses a deleted one. */
+    public static VolumeRow named(TablesView tables, String name) {
+        VolumeRow row = namedOrRetained(tables, name);
+        if (row.deleted()) {
+            throw new Refusal(
+                    ErrorCode.NOT_FOUND,
+                    "volume '%s' was deleted, and only its snapshots are kept".formatted(name));
+        }
+        return row;
+    }
+
+    /**
+     * Finds the volume that has this name. It may be retained: deleted, with snapshots that were
+     * kept.
+     */
+    public static VolumeRow namedOrRetained(TablesView tables, String name) {
+        return tables.names()
+                .get(name)
+                .flatMap(tables.volumes()::get)
+                .orElseThrow(() -> new Refusal(ErrorCode.NOT_FOUND, "no volume '" + name + "'"));
+    }
+
+    /** Whether a volume has its name. A deleted volume keeps it while it has named snapshots. */
+    public static boolean hasName(TablesView tables, VolumeRow volume) {
+        return !volume.deleted() || !namedSnapshots(tables, volume.id()).isEmpty();
+    }
+
     /** Returns a volume's name, or an empty string if it does not exist. */
     public static String name(TablesView tables, VolumeId volume) {
         return tables.volumes().get(volume).map(VolumeRow::name).orElse("");
+    }
+
+    /** Returns the device that holds a mirror, which must exist. */
+    public static DeviceRow device(TablesView tables, MirrorId mirror) {
+        return tables.devices()
+                .get(tables.locations().get(mirror).orElseThrow().device())
+                .orElseThrow();
     }
 
     /** Returns all snapshots of a volume, oldest first. */
@@ -100,17 +137,6 @@ public final class Views {
 
     private static ServerRow server(TablesView tables, ServerId id) {
         return tables.servers().get(id).orElseThrow();
-    }
-
-    /**
-     * Whether a clone must copy its parent's data, because the parent was deleted or the clone
-     * chain is too deep.
-     */
-    public static boolean mustCopyFromParent(TablesView tables, VolumeRow volume) {
-        return volume.origin()
-                .filter(from ->
-                        from.remote() || tables.snapshots().get(from.key()).orElseThrow().deleted())
-                .isPresent();
     }
 
     public static boolean holdsMirrors(TablesView tables, DeviceId device) {

@@ -1,6 +1,8 @@
 package io.ashlar.metadata.raft.client;
 
+import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.TlsFiles;
+import io.ashlar.metadata.codec.MarkCodec;
 import io.ashlar.metadata.raft.protocol.ClientSettings;
 import io.ashlar.metadata.raft.protocol.Group;
 import java.io.IOException;
@@ -12,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.client.RaftClientRpc;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -22,6 +25,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.AlreadyClosedException;
 import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
  * The client's transport, which can reach the group through any peer that it has ever seen. It
@@ -33,6 +37,10 @@ public final class FailoverClientRpc implements RaftClientRpc {
 
     private final RaftClientRpc delegate;
     private final Map<RaftPeerId, RaftPeer> knownPeers = new ConcurrentHashMap<>();
+
+    /** The members that the group's replies list, and whether each one's address is a DNS name. */
+    private final Map<RaftPeerId, Boolean> hasDnsName = new ConcurrentHashMap<>();
+
     private final Runnable beforeSend;
     private final Optional<SeenLogMarks> seen;
     private volatile boolean closed;
@@ -58,8 +66,7 @@ public final class FailoverClientRpc implements RaftClientRpc {
         }
         beforeSend.run();
         try {
-            RaftClientReply reply =
-                    seen.isPresent() ? send(request, seen.get()) : delegate.sendRequest(request);
+            RaftClientReply reply = send(request);
             Optional<NotLeaderException> elsewhere =
                     Optional.ofNullable(reply).map(RaftClientReply::getNotLeaderException);
             return elsewhere.isPresent() ? withAllKnownPeers(request, elsewhere.get()) : reply;
@@ -68,25 +75,52 @@ public final class FailoverClientRpc implements RaftClientRpc {
         }
     }
 
-    private RaftClientReply send(RaftClientRequest request, SeenLogMarks tables)
-            throws IOException {
-        RaftClientReply reply =
-                delegate.sendRequest(
-                        RaftClientRequest.newBuilder()
-                                .setClientId(request.getClientId())
-                                .setServerId(request.getServerId())
-                                .setGroupId(request.getRaftGroupId())
-                                .setCallId(request.getCallId())
-                                .setRepliedCallIds(request.getRepliedCallIds())
-                                .setType(request.getType())
-                                .setMessage(
-                                        Message.valueOf(
-                                                tables.attachTo(request.getMessage().getContent())))
-                                .build());
-        if (reply != null && reply.isSuccess()) {
-            tables.accept(reply.getMessage().getContent());
+    private RaftClientReply send(RaftClientRequest request) throws IOException {
+        RaftClientReply reply = delegate.sendRequest(withTrailers(request));
+        if (reply != null) {
+            reply.getCommitInfos().forEach(member -> learn(member.getServer()));
+            if (reply.isSuccess()) {
+                seen.ifPresent(marks -> marks.accept(reply.getMessage().getContent()));
+            }
         }
         return reply;
+    }
+
+    private void learn(RaftPeerProto member) {
+        if (!member.getAddress().isEmpty()) {
+            hasDnsName.computeIfAbsent(
+                    RaftPeerId.valueOf(member.getId()),
+                    _ -> !HostPort.parse(member.getAddress()).isLiteral());
+        }
+    }
+
+    /**
+     * Returns the trailer that makes every other peer refuse a request, in case DNS still gives an
+     * address that has passed to a peer of another cluster. It is empty for an IP address, and for
+     * a name that is not known to be a member's own, because that may be an alias.
+     */
+    public ByteString addressedTo(RaftPeerId peer) {
+        return hasDnsName.getOrDefault(peer, false)
+                ? ByteString.copyFrom(MarkCodec.addressedTo(peer.toString()))
+                : ByteString.EMPTY;
+    }
+
+    private RaftClientRequest withTrailers(RaftClientRequest request) {
+        ByteString addressee = addressedTo(request.getServerId());
+        if (seen.isEmpty() && addressee.isEmpty()) {
+            return request;
+        }
+        ByteString content = request.getMessage().getContent().concat(addressee);
+        return RaftClientRequest.newBuilder()
+                .setClientId(request.getClientId())
+                .setServerId(request.getServerId())
+                .setGroupId(request.getRaftGroupId())
+                .setCallId(request.getCallId())
+                .setRepliedCallIds(request.getRepliedCallIds())
+                .setType(request.getType())
+                .setMessage(
+                        Message.valueOf(seen.map(marks -> marks.attachTo(content)).orElse(content)))
+                .build();
     }
 
     private RaftClientReply withAllKnownPeers(

@@ -129,15 +129,18 @@ public final class HeartbeatSender implements AutoCloseable {
 
     /**
      * Opens a stream, if one is due, to the peer that answered a heartbeat through Ratis' client.
+     *
+     * @param addressee the trailer that names this peer, to append to each heartbeat
      */
-    public synchronized void answeredBy(String peer, Query.Heartbeat heartbeat) {
+    public synchronized void answeredBy(
+            String peer, ByteString addressee, Query.Heartbeat heartbeat) {
         long now = System.nanoTime();
         if (!closed && unused.isEmpty() && now - nextStream >= 0) {
             nextStream = now + REOPEN_DELAY_NANOS;
             unused =
                     Optional.of(
                             new HeartbeatStream(
-                                    peer, tls.map(Supplier::get), processOf(heartbeat)));
+                                    peer, addressee, tls.map(Supplier::get), processOf(heartbeat)));
         }
     }
 

@@ -19,6 +19,7 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 
 /** The client's end of a long-lived gRPC stream to one peer. It carries one request at a time. */
 final class HeartbeatStream implements AutoCloseable {
+    private final ByteString addressee;
     private final ManagedChannel channel;
     private final ClientCall<ByteString, ByteString> call;
 
@@ -26,7 +27,8 @@ final class HeartbeatStream implements AutoCloseable {
     private final BlockingQueue<Optional<ByteString>> answers = new LinkedBlockingQueue<>();
 
     /** Starts connecting, on behalf of the server process that will send the heartbeats. */
-    HeartbeatStream(String peer, Optional<SslContext> tls, Holder process) {
+    HeartbeatStream(String peer, ByteString addressee, Optional<SslContext> tls, Holder process) {
+        this.addressee = addressee;
 
         channel = ByteStreams.channel(peer, tls).build();
         call = channel.newCall(ByteStreams.READ, CallOptions.DEFAULT);
@@ -39,7 +41,7 @@ final class HeartbeatStream implements AutoCloseable {
         if (!answers.isEmpty()) {
             return Optional.empty();
         }
-        call.sendMessage(request);
+        call.sendMessage(request.concat(addressee));
         return Objects.requireNonNullElse(
                 answers.poll(timeout.toNanos(), TimeUnit.NANOSECONDS), Optional.empty());
     }

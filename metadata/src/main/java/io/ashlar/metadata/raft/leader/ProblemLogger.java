@@ -42,6 +42,8 @@ public final class ProblemLogger {
             case Problem.BACKUP ->
                     "the scheduled backup of volume '%s' no longer has a problem"
                             .formatted(key.subject());
+            case Problem.SLOW_DEVICE ->
+                    "server '%s' no longer has a slow device".formatted(key.subject());
             case Problem.NO_RUNNER -> "no backup schedule lacks a runner any more";
             default -> "server '%s' is no longer %s".formatted(key.subject(), key.kind());
         };

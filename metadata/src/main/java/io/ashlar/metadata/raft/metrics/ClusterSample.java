@@ -2,14 +2,20 @@ package io.ashlar.metadata.raft.metrics;
 
 import static java.util.stream.Collectors.toSet;
 
+import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.metrics.Meaning;
 import io.ashlar.metadata.catalog.Shortage;
+import io.ashlar.metadata.catalog.query.CopyShortage;
+import io.ashlar.metadata.catalog.rules.MaintenanceRule;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.MirrorMove;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -24,13 +30,24 @@ record ClusterSample(
                 int volumesDegraded,
         @Meaning("Volumes of which some extent has no mirror in sync on a living server.")
                 int volumesUnavailable,
+        @Meaning("Volumes whose writes wait, because they have fewer copies than their minimum.")
+                int volumesBelowMinCopies,
         @Meaning("Extents of which a mirror is being replaced or moved.") int extentsMoving,
+        @Meaning("Moves of mirrors that the balancer, a device drain or an operator has started.")
+                int mirrorMoves,
+        @Meaning("The estimated size of the mirrors that those moves copy.") long mirrorMoveBytes,
+        @Meaning("1 if the balancer is on.") boolean balancerEnabled,
+        @Meaning("Devices that are being drained.") int devicesDraining,
         @Meaning("Servers with a session.") int serversAlive,
         @Meaning("Servers whose session has ended.") int serversExpired,
         @Meaning("Servers that are being drained.") int serversDraining,
         @Meaning("Devices that have failed.") int devicesFailed,
+        @Meaning("Devices that are much slower than the others of their class.") int devicesSlow,
         @Meaning("Backup schedules that exist.") int backupSchedules,
-        @Meaning("Runners with a session.") int runnersAlive) {
+        @Meaning("Runners with a session.") int runnersAlive,
+        @Meaning("Servers in maintenance mode.") int serversInMaintenance,
+        @Meaning("Degraded volumes that lack only mirrors on servers in maintenance mode.")
+                int volumesDegradedByMaintenance) {
 
     static ClusterSample of(TablesView tables) {
         List<ServerRow> servers = tables.servers().rows();
@@ -40,24 +57,49 @@ record ClusterSample(
                         .filter(row -> row.state() == ServerState.ALIVE)
                         .map(ServerRow::id)
                         .collect(toSet());
-        Shortage shortage =
-                Shortage.of(
-                        tables,
-                        devices.stream()
-                                .filter(device -> !alive.contains(device.server()))
-                                .map(DeviceRow::id)
-                                .collect(toSet()));
+        Set<DeviceId> missing =
+                devices.stream()
+                        .filter(device -> !alive.contains(device.server()))
+                        .map(DeviceRow::id)
+                        .collect(toSet());
+        Shortage shortage = Shortage.of(tables, missing);
+        int inMaintenance = count(servers, ServerRow::inMaintenance);
+        List<MirrorMove> moves = new ArrayList<>();
+        tables.unsettled()
+                .scan((id, _) ->
+                        tables.extents().get(id).flatMap(ExtentRow::move).ifPresent(moves::add));
         return new ClusterSample(
                 tables.tally().volumes(),
                 shortage.degraded().size(),
                 shortage.unavailable().size(),
+                CopyShortage.find(tables, shortage.degraded(), missing).size(),
                 shortage.moving(),
+                moves.size(),
+                moves.stream().mapToLong(MirrorMove::bytes).sum(),
+                tables.cluster().balancerEnabled(),
+                count(devices, DeviceRow::draining),
                 alive.size(),
                 count(servers, row -> row.state() == ServerState.EXPIRED),
                 count(servers, ServerRow::draining),
                 count(devices, row -> row.state() == DeviceState.FAILED),
+                count(
+                        devices,
+                        row ->
+                                row.slow()
+                                        && row.state() == DeviceState.ONLINE
+                                        && alive.contains(row.server())),
                 tables.jobs().rows().size(),
-                tables.runners().rows().size());
+                tables.runners().rows().size(),
+                inMaintenance,
+                inMaintenance == 0 ? 0 : degradedByMaintenance(tables, shortage));
+    }
+
+    private static int degradedByMaintenance(TablesView tables, Shortage shortage) {
+        return count(
+                List.copyOf(shortage.degraded()),
+                id ->
+                        MaintenanceRule.lacksOnlyMirrorsInMaintenance(
+                                tables, tables.volumes().get(id).orElseThrow()));
     }
 
     private static <T> int count(List<T> rows, Predicate<T> which) {

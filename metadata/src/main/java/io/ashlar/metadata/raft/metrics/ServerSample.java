@@ -9,7 +9,10 @@ import java.util.Map;
 /** The leader's metrics for one storage server. */
 record ServerSample(
         @Meaning("Whether it has a session: else it is gone, frozen or cut off.") boolean alive,
-        @Meaning("Whether the server is being drained.") boolean draining) {
+        @Meaning("Whether the server is being drained.") boolean draining,
+        @Meaning("Whether the server is in maintenance mode.") boolean inMaintenance,
+        @Meaning("Whether its maintenance mode expired before an operator ended it.")
+                boolean maintenanceExpired) {
 
     static Map<String, ServerSample> of(TablesView tables) {
         Map<String, ServerSample> all = new HashMap<>();
@@ -18,7 +21,10 @@ record ServerSample(
                         all.put(
                                 id.name(),
                                 new ServerSample(
-                                        row.state() == ServerState.ALIVE, row.draining())));
+                                        row.state() == ServerState.ALIVE,
+                                        row.draining(),
+                                        row.inMaintenance(),
+                                        row.maintenanceExpired())));
         return all;
     }
 }

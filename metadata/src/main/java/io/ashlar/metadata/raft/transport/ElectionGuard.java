@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -42,6 +43,7 @@ public final class ElectionGuard {
 
     private final ReadLease lease;
     private final RolledBackPeers rolledBack;
+    private final FollowerProgress progress = new FollowerProgress();
 
     /**
      * When a leader's last append request arrived. It is initialized to the start time, because the
@@ -73,6 +75,10 @@ public final class ElectionGuard {
 
     public RolledBackPeers rolledBack() {
         return rolledBack;
+    }
+
+    public FollowerProgress progress() {
+        return progress;
     }
 
     /** Returns whether a leader has sent this process entries, a heartbeat or a snapshot. */
@@ -144,13 +150,27 @@ public final class ElectionGuard {
     private void append(RaftServer server, AppendEntriesRequestProto request) throws IOException {
         lastAppend = System.nanoTime();
         reached = true;
-        if (!checkedSelf && server.getGroupIds().iterator().hasNext()) {
-            Division division = server.getDivision(Group.ID);
-            if (division.getInfo().getLifeCycleState().isRunning()) {
-                checkedSelf = true;
-                rolledBack.checkSelf(division, request);
-            }
+        if (!server.getGroupIds().iterator().hasNext()) {
+            return;
         }
+        Division division = server.getDivision(Group.ID);
+        if (!division.getInfo().getLifeCycleState().isRunning()) {
+            return;
+        }
+        if (!checkedSelf) {
+            checkedSelf = true;
+            rolledBack.checkSelf(division, request);
+        }
+        progress.heard(committed(request), division.getInfo().getLastAppliedIndex(), lastAppend);
+    }
+
+    /** Returns the group's commit index. Ratis caps {@code leaderCommit} at the entries sent. */
+    private static long committed(AppendEntriesRequestProto request) {
+        long committed = request.getLeaderCommit();
+        for (CommitInfoProto peer : request.getCommitInfosList()) {
+            committed = Math.max(committed, peer.getCommitIndex());
+        }
+        return committed;
     }
 
     /**

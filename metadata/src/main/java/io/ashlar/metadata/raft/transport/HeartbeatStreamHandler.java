@@ -123,6 +123,7 @@ final class HeartbeatStreamHandler implements ServerCallHandler<ByteString, Byte
                             .setMessage(Message.valueOf(query))
                             .setType(RaftClientRequest.readRequestType())
                             .build();
+            AddresseeCheck.check(peer, request);
             return check.isPresent()
                     ? check.get().submit(peer, reader, request)
                     : reader.submitClientRequestAsync(request);

@@ -152,6 +152,20 @@ public final class Session implements ClusterAccess {
         }
     }
 
+    /**
+     * Returns a client for a daemon that must start even if the group or the TLS files are not
+     * usable yet. The caller closes it.
+     *
+     * @throws StorageException {@code INVALID} if no group is configured
+     */
+    public MetadataClient lazyClient() {
+        List<HostPort> peers = group();
+        return new LazyClient(() -> {
+            PeerSurvey survey = survey();
+            return new FailFastClient(connector.connect(peers, tls()), survey);
+        });
+    }
+
     /** Prints a result. */
     public void print(Report report) {
         out.println(format == OutputFormat.JSON ? Json.text(report) : report.text());

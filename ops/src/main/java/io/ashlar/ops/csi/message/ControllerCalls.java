@@ -75,7 +75,20 @@ public final class ControllerCalls {
     public record Confirmed(
             @Field(1) Map<String, String> context,
             @Field(2) List<Capability> capabilities,
-            @Field(3) Map<String, String> parameters) {}
+            @Field(3) Map<String, String> parameters,
+            @Field(4) Map<String, String> mutable) {
+
+        /** Confirms no mutable parameters. */
+        public Confirmed(
+                Map<String, String> context,
+                List<Capability> capabilities,
+                Map<String, String> parameters) {
+            this(context, capabilities, parameters, Map.of());
+        }
+    }
+
+    /** {@code ControllerModifyVolumeRequest}. */
+    public record Modify(@Field(1) String volume, @Field(3) Map<String, String> mutable) {}
 
     /** {@code ListVolumesRequest}. */
     public record ListVolumes(@Field(1) int most, @Field(2) String from) {}
@@ -114,11 +127,16 @@ public final class ControllerCalls {
             @Field(2) String name,
             @Field(4) Map<String, String> parameters) {}
 
-    /** {@code CreateSnapshotResponse}, or an entry of a snapshot list. */
+    /**
+     * {@code CreateSnapshotResponse}, {@code GetSnapshotResponse}, or an entry of a snapshot list.
+     */
     public record Taken(@Field(1) Optional<Snapshot> snapshot) {}
 
     /** {@code DeleteSnapshotRequest}. */
     public record DeleteSnapshot(@Field(1) String snapshot) {}
+
+    /** {@code GetSnapshotRequest}. */
+    public record GetSnapshot(@Field(1) String snapshot) {}
 
     /** {@code ListSnapshotsRequest}. */
     public record ListSnapshots(

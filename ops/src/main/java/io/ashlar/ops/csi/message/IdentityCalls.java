@@ -25,7 +25,10 @@ public final class IdentityCalls {
     public record PluginCapability(
             @Field(1) Optional<Service> service, @Field(2) Optional<Expansion> expansion) {}
 
-    /** A supported service: 1 for Controller, 2 for topology constraints. */
+    /**
+     * A supported service: 1 for Controller, 2 for topology constraints, 3 for GroupController, 4
+     * for SnapshotMetadata.
+     */
     public record Service(@Field(1) int type) {}
 
     /** The supported volume expansion: 1 for online. */

@@ -27,6 +27,8 @@ public final class Reads {
     private final LogTail tail;
     private final IoTaskRunner ioTasks;
 
+    private boolean probing;
+
     public Reads(Device device, LogTail tail, IoTaskRunner ioTasks) {
         this.device = device;
         this.tail = tail;
@@ -66,6 +68,14 @@ public final class Reads {
         PageImageBuilder builder = new PageImageBuilder(mirror, page, mask);
         BlockRead read = builder.read(device.readable);
         start(read, () -> builder.answer(read), reply);
+    }
+
+    /** Measures the disk's latency with one read, unless such a read is in flight. */
+    public void probe() {
+        if (!probing) {
+            probing = true;
+            ioTasks.background(new LatencyProbe(device, () -> probing = false));
+        }
     }
 
     /** Scrubs one page of a mirror, reading from the disk. */

@@ -12,6 +12,7 @@ import io.ashlar.dataplane.store.log.format.PageList;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongUnaryOperator;
@@ -58,6 +59,12 @@ public final class BlockMap {
     private final MapIndex index;
     private final MapPage empty;
     private int used;
+
+    /** The pages that have been in memory since the device was opened. */
+    private final BitSet counted = new BitSet();
+
+    /** The live blocks in the {@link #counted} pages. */
+    private long countedBlocks;
 
     /**
      * Creates a map in which every block is a hole.
@@ -183,7 +190,26 @@ public final class BlockMap {
         return (int) (block % Blocks.PER_PAGE);
     }
 
+    /**
+     * Returns the live blocks in the pages that have been loaded or created since the device was
+     * opened.
+     */
+    long countedBlocks() {
+        return countedBlocks;
+    }
+
+    /** Returns the number of the other pages. How many live blocks they have is not stored. */
+    int unloadedPages() {
+        return Math.max(0, used() - counted.cardinality());
+    }
+
     private MapPage keep(MapPage page) {
+        if (!counted.get(page.number())) {
+            counted.set(page.number());
+            for (int i = 0; i < Blocks.PER_PAGE; i++) {
+                countedBlocks += page.at(i) == 0 ? 0 : 1;
+            }
+        }
         stamp.beginWrite();
         pages.put(page);
         stamp.endWrite();
@@ -222,6 +248,7 @@ public final class BlockMap {
         }
         int index = indexOf(block);
         cache.change(page);
+        countedBlocks += Long.signum(at) - Long.signum(page.at(index));
         segments.count(page.at(index), -1);
         stamp.beginWrite();
         page.put(index, kind, seq, at, checksum);
@@ -432,6 +459,7 @@ public final class BlockMap {
 
     /** Removes a page that has no live entries from memory and from the index. */
     void remove(MapPage page) {
+        counted.clear(page.number());
         stamp.beginWrite();
         pages.remove(page.number());
         index.remove(page.number());

@@ -34,6 +34,9 @@ public final class Device implements AutoCloseable {
     /** Non-blocking reads of the log, or null if the system does not support them. */
     public final @Nullable CachedBytes cached;
 
+    public final DiskLatency readLatency = new DiskLatency();
+    public final DiskLatency syncLatency = new DiskLatency();
+
     public final DeviceFile mark;
     public final TwinFile table;
     public final TwinFile root;
@@ -72,7 +75,7 @@ public final class Device implements AutoCloseable {
         this.superblock = superblock;
         this.files = files;
         this.log = log;
-        this.readable = log.legible();
+        this.readable = readLatency.measuring(log.legible());
         this.cached = log.cached(superblock.capacity()).orElse(null);
         this.mark = mark;
         this.table = table;

@@ -131,6 +131,7 @@ public final class Durability {
         private final Optional<byte[]> table;
         private final int version;
         private final boolean logChanged;
+        private final long bytes;
         private final boolean small;
         private final Optional<Root> newRoot;
         private final List<Consumer<StoreAnswer>> waiters;
@@ -143,6 +144,7 @@ public final class Durability {
                 List<Consumer<StoreAnswer>> waiters) {
             this.through = through;
             this.logChanged = through > tail.durable();
+            this.bytes = dirty;
             this.small = dirty <= SMALL_BYTES && table.isEmpty() && newRoot.isEmpty();
             this.table = table;
             this.version = version;
@@ -166,6 +168,7 @@ public final class Durability {
             long start = System.nanoTime();
             write();
             syncs.took(System.nanoTime() - start);
+            device.syncLatency.ended(bytes, start);
         }
 
         @Override

@@ -1,0 +1,114 @@
+package io.ashlar.dataplane.coordinator;
+
+import io.ashlar.common.api.Internal;
+import io.ashlar.common.block.Blocks;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.dataplane.journal.PageImage;
+import io.ashlar.dataplane.volume.Done;
+import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.dataplane.volume.Together;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.function.LongSupplier;
+
+/**
+ * Trims all data of a deleted volume whose snapshots are kept for clones. That frees the blocks
+ * that were written after those snapshots. Ranges without data are skipped, because a trim takes
+ * space in the block map. Runs on the volume's loop.
+ */
+@Internal
+public final class DeletedVolumeTrim {
+
+    private static final long RETRY_DELAY = Duration.ofSeconds(1).toNanos();
+
+    private final VolumeCoordinator volume;
+    private final long blocks;
+    private final LongSupplier clock;
+    private final Runnable trimmed;
+
+    /** The first block that is not trimmed yet. */
+    private long next;
+
+    private long pausesUntil;
+    private boolean inFlight;
+    private boolean finished;
+
+    /**
+     * Creates a trim that starts at the first tick.
+     *
+     * @param trimmed runs once, when the trim is durable
+     */
+    public DeletedVolumeTrim(
+            VolumeCoordinator volume, long sizeBytes, LongSupplier clock, Runnable trimmed) {
+        this.volume = volume;
+        this.blocks = Blocks.covering(sizeBytes);
+        this.clock = clock;
+        this.trimmed = trimmed;
+        this.pausesUntil = clock.getAsLong();
+    }
+
+    /** Whether work is left. */
+    public boolean busy() {
+        return !finished;
+    }
+
+    /** Trims the next range of up to 1 GiB, unless a request is in flight. */
+    public void tick() {
+        if (finished || inFlight || clock.getAsLong() - pausesUntil < 0) {
+            return;
+        }
+        inFlight = true;
+        if (next == blocks) {
+            volume.flushExtents(step(this::finish));
+            return;
+        }
+        int count = (int) Math.min(BlockStatusScan.MAX_BLOCKS, blocks - next);
+        Reply<Done> advance = step(() -> next += count);
+        volume.survey(next, count, Reply.then(kinds -> trim(kinds, advance), advance));
+    }
+
+    private void finish() {
+        finished = true;
+        trimmed.run();
+    }
+
+    /** Trims each page that has data. */
+    private void trim(byte[] kinds, Reply<Done> reply) {
+        BitSet pages = new BitSet();
+        for (int block = 0; block < kinds.length; block++) {
+            if (kinds[block] == PageImage.DATA) {
+                pages.set(block / Blocks.PER_PAGE);
+            }
+        }
+        long first = next;
+        Together<Done> all = new Together<>(pages.cardinality() + 1, Done.DONE, reply);
+        pages.stream()
+                .forEach(page -> {
+                    int from = page * Blocks.PER_PAGE;
+                    volume.zero(
+                            first + from,
+                            Math.min(Blocks.PER_PAGE, kinds.length - from),
+                            true,
+                            false,
+                            all.part());
+                });
+        all.<Done>part().done(Done.DONE); // there may be no page
+    }
+
+    /** Returns the reply that ends a step. A step that fails is repeated after a delay. */
+    private Reply<Done> step(Runnable succeeded) {
+        return new Reply<>() {
+            @Override
+            public void done(Done result) {
+                inFlight = false;
+                succeeded.run();
+            }
+
+            @Override
+            public void failed(ErrorCode code, String message) {
+                inFlight = false;
+                pausesUntil = clock.getAsLong() + RETRY_DELAY;
+            }
+        };
+    }
+}

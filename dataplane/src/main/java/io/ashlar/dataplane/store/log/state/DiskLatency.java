@@ -1,0 +1,50 @@
+package io.ashlar.dataplane.store.log.state;
+
+import io.ashlar.dataplane.store.file.ByteSource;
+
+/**
+ * Measures how long a device's reads, or its syncs, block on the disk. Reads on the fast path that
+ * hit the page cache are not measured, and neither is the time in the store's own queues.
+ * Thread-safe.
+ */
+public final class DiskLatency {
+
+    /**
+     * Longer transfers count as one request for each of this many bytes, so that busy and idle
+     * disks are comparable.
+     */
+    private static final long REQUEST_BYTES = 1 << 20;
+
+    /** A number of requests and their mean latency; 0 without requests. */
+    public record Sample(long requests, long meanMicros) {}
+
+    private long requests;
+    private long nanos;
+
+    /** Records a transfer that began at {@code startNanos} and has just ended. */
+    public void ended(long bytes, long startNanos) {
+        long took = System.nanoTime() - startNanos;
+        synchronized (this) {
+            requests += Math.max(1, Math.ceilDiv(bytes, REQUEST_BYTES));
+            nanos += took;
+        }
+    }
+
+    /** Returns a source that measures each read of {@code source}. */
+    public ByteSource measuring(ByteSource source) {
+        return (target, at) -> {
+            long start = System.nanoTime();
+            int bytes = source.read(target, at);
+            ended(bytes, start);
+            return bytes;
+        };
+    }
+
+    /** Returns the requests since the previous call. */
+    public synchronized Sample take() {
+        Sample sample = new Sample(requests, requests == 0 ? 0 : nanos / requests / 1000);
+        requests = 0;
+        nanos = 0;
+        return sample;
+    }
+}

@@ -1,0 +1,41 @@
+package io.ashlar.dataplane.store.log.state;
+
+import io.ashlar.common.block.Blocks;
+import io.ashlar.common.id.MirrorId;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Computes the live bytes of each mirror of a device, including the old versions that its snapshots
+ * keep. It does no I/O. Runs on the device thread.
+ *
+ * <p>The device stores only the total. A map page's blocks are counted exactly once it has been in
+ * memory, which the scrub ensures in time. The rest of the total is divided evenly among the other
+ * pages.
+ */
+public final class MirrorSizes {
+
+    private MirrorSizes() {}
+
+    public static Map<MirrorId, Long> of(Device device) {
+        long unknownBlocks = device.segments.liveBytes() >> Blocks.SHIFT;
+        long unknownPages = 0;
+        for (MirrorState mirror : device.mirrors.values()) {
+            for (BlockMap map : mirror.versions.maps()) {
+                unknownBlocks -= map.countedBlocks();
+                unknownPages += map.unloadedPages();
+            }
+        }
+        double blocksPerPage =
+                Math.clamp((double) unknownBlocks / Math.max(1, unknownPages), 0, Blocks.PER_PAGE);
+        Map<MirrorId, Long> sizes = new HashMap<>();
+        for (MirrorState mirror : device.mirrors.values()) {
+            long blocks = 0;
+            for (BlockMap map : mirror.versions.maps()) {
+                blocks += map.countedBlocks() + Math.round(map.unloadedPages() * blocksPerPage);
+            }
+            sizes.put(mirror.row.id(), blocks << Blocks.SHIFT);
+        }
+        return sizes;
+    }
+}

@@ -1,0 +1,97 @@
+package io.ashlar.dataplane.lease;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.crypt.MasterKeys;
+import io.ashlar.common.crypt.VolumeKey;
+import io.ashlar.common.crypt.WrappedKey;
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.model.Lease;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.ServerState;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class MisplacedLeaseTest {
+    private static final ServerId TARGET = new ServerId("target");
+    private static final ServerId MIRROR = new ServerId("mirror");
+    private static final HostPort ADDRESS = new HostPort("127.0.0.1", 1);
+    private static final ServerRow ROW =
+            new ServerRow(
+                    TARGET, new UUID(5, 6), "z", ADDRESS, ADDRESS, ServerState.ALIVE, 8, false);
+    private static final ServerReport ABLE =
+            ServerReport.NONE.withAbilities(ServerReport.ABILITIES);
+    private Optional<WrappedKey> key = Optional.empty();
+
+    private boolean canMove(ServerRow row, ServerReport report) {
+        VolumeRow volume =
+                new VolumeRow(
+                        new VolumeId(1),
+                        "v",
+                        1 << 20,
+                        1 << 20,
+                        List.of(new ExtentId(1)),
+                        new VolumePolicy(1, 1).withKey(key),
+                        new Lease(1, Optional.empty()));
+        return new MisplacedLease(volume, 1, TARGET, Set.of(MIRROR))
+                .canMove(
+                        new Answer.Servers(
+                                List.of(row),
+                                List.of(),
+                                List.of(),
+                                Map.of(TARGET, report),
+                                List.of()));
+    }
+
+    private static ServerReport missing(ServerId server) {
+        return new ServerReport(
+                        "",
+                        List.of(
+                                new ServerReport.Unreached(
+                                        server, 1, Duration.ofSeconds(5), "refused")),
+                        List.of())
+                .withAbilities(ServerReport.ABILITIES);
+    }
+
+    @Test
+    void needsACurrentServerInService() {
+        assertTrue(canMove(ROW, ABLE));
+        assertFalse(canMove(ROW.withDraining(true), ABLE));
+        assertFalse(canMove(ROW.withState(ServerState.EXPIRED), ABLE));
+        assertFalse(canMove(ROW, ABLE.withAbilities(ServerReport.ENCRYPTION)));
+    }
+
+    @Test
+    void needsAServerThatReachesTheMirrors() {
+        assertFalse(canMove(ROW, missing(MIRROR)));
+        assertTrue(canMove(ROW, missing(new ServerId("unrelated"))));
+    }
+
+    @Test
+    void needsTheMasterKey(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("keys"), "a " + "01".repeat(32));
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        MasterKeys keys = MasterKeys.open(file);
+        key = Optional.of(keys.wrap(VolumeKey.random()));
+        assertFalse(canMove(ROW, ABLE));
+        assertTrue(canMove(ROW, ABLE.withMasterKeys(keys.ids())));
+    }
+}

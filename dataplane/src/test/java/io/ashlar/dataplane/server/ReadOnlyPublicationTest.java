@@ -1,0 +1,65 @@
+package io.ashlar.dataplane.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.volume.AttachedVolume;
+import io.ashlar.dataplane.volume.Done;
+import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.metadata.model.Lease;
+import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeView;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Checks that enforcing read-only publications does not affect a volume's writers. */
+class ReadOnlyPublicationTest {
+
+    private static VolumeView view(long id, Publications publications) {
+        VolumeRow volume =
+                new VolumeRow(
+                        new VolumeId(id),
+                        "v",
+                        1 << 20,
+                        1 << 20,
+                        List.of(new ExtentId(3)),
+                        new VolumePolicy(1, 1),
+                        new Lease(0, Optional.empty()));
+        return new VolumeView(volume.withPublications(publications), List.of(), Map.of(), Map.of());
+    }
+
+    @Test
+    void anAttachByNameDoesNotEraseTheCachedPublications() {
+        VolumeView published = view(1, Publications.NONE.with("writer", false, false));
+        VolumeView byName = view(1, Publications.NONE);
+        VolumeView recreated = view(2, Publications.NONE);
+
+        assertSame(published, VolumeCatalog.toCache(published, byName));
+        assertSame(published, VolumeCatalog.toCache(byName, published));
+        assertSame(recreated, VolumeCatalog.toCache(published, recreated));
+    }
+
+    @Test
+    void aReadersFlushDoesNotReachTheCoordinator() {
+        AttachedVolume coordinator =
+                (AttachedVolume)
+                        Proxy.newProxyInstance(
+                                AttachedVolume.class.getClassLoader(),
+                                new Class<?>[] {AttachedVolume.class},
+                                (_, method, _) -> fail(method.getName() + " was called"));
+        List<Done> replies = new ArrayList<>();
+
+        new ReadOnlyVolume(coordinator).flush(Reply.of(replies::add, (_, why) -> fail(why)));
+
+        assertEquals(List.of(Done.DONE), replies);
+    }
+}

@@ -1,0 +1,148 @@
+package io.ashlar.dataplane.shard;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.ashlar.common.crypt.MasterKeys;
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.lease.ControlPlane;
+import io.ashlar.dataplane.lease.CopyShare;
+import io.ashlar.dataplane.lease.Local;
+import io.ashlar.dataplane.loop.Transport;
+import io.ashlar.dataplane.message.FromPeer;
+import io.ashlar.dataplane.message.Timing;
+import io.ashlar.dataplane.message.ToPeer;
+import io.ashlar.dataplane.net.LinkHandler;
+import io.ashlar.dataplane.net.PeerTarget;
+import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.ServerState;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeView;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Checks when a shard closes its link to another server. */
+@Timeout(60)
+final class IdleLinksTest implements ControlPlane {
+    private static final ServerId OTHER = OneMirrorVolume.OTHER;
+
+    private final List<LinkHandler<ToPeer, FromPeer>> dials = new ArrayList<>();
+    private int open;
+    private final EventLoopGroup loops = Transport.best().loops(1);
+    private final Shard shard =
+            new Shard(
+                    0,
+                    loops.next(),
+                    new Local(
+                            new ClusterId(new UUID(1, 2)),
+                            new ServerId("here"),
+                            7,
+                            Timing.DEFAULT,
+                            new CopyShare(1 << 30),
+                            MasterKeys.NONE),
+                    new Devices(List.of()),
+                    this::dial,
+                    this,
+                    (_, _) -> {});
+
+    private AutoCloseable dial(
+            ServerId server, int index, EventLoop loop, LinkHandler<ToPeer, FromPeer> handler) {
+        if (index == PeerTarget.PROBE) {
+            return () -> {};
+        }
+        dials.add(handler);
+        open++;
+        return () -> open--;
+    }
+
+    @AfterEach
+    void stop() {
+        loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
+    }
+
+    private void onLoop(Runnable task) {
+        shard.loop().submit(task).syncUninterruptibly();
+    }
+
+    private void check(int times) {
+        for (int i = 0; i < times; i++) {
+            shard.closeIdleLinks();
+        }
+    }
+
+    @Test
+    void closesAnUnusedLinkAndOpensItAgainOnDemand() {
+        onLoop(() -> {
+            shard.links().want(OTHER);
+            check(2);
+            assertEquals(1, open);
+            shard.links().want(OTHER);
+            check(2);
+            assertEquals(1, open, "a use restarts the wait");
+            check(1);
+            assertEquals(0, open);
+            assertEquals(Map.of(), shard.links().states());
+            shard.links().want(OTHER);
+            assertEquals(1, open);
+            assertEquals(2, dials.size());
+        });
+    }
+
+    @Test
+    void keepsTheLinkOfAForwardingSession() {
+        onLoop(() -> {
+            shard.forwarder().open(new VolumeId(2), "v", OTHER, Reply.of(_ -> {}, (_, _) -> {}));
+            check(5);
+            assertEquals(1, open);
+            shard.linked(OTHER, false); // ends the session
+            check(2);
+            assertEquals(0, open);
+        });
+    }
+
+    @Test
+    void keepsTheLinkToAMirrorOfACoordinator() {
+        onLoop(() -> shard.volume(view()).care());
+        onLoop(() -> {
+            check(5);
+            assertEquals(1, open);
+        });
+    }
+
+    private static VolumeView view() {
+        return OneMirrorVolume.view(1, new VolumePolicy(1, 1), ServerState.ALIVE);
+    }
+
+    @Override
+    public void submit(Command command, Consumer<Answer> answer) {}
+
+    @Override
+    public void advance(Command.AdvanceSnapshot step, Consumer<Answer> answer) {}
+
+    @Override
+    public void propose(
+            Command.MemberChange change,
+            BiConsumer<Command.MemberChange, Answer.MemberResult> answer) {}
+
+    @Override
+    public void acquire(VolumeId volume, Consumer<Answer> answer) {
+        answer.accept(new Answer.LeaseGranted(1, view()));
+    }
+
+    @Override
+    public void read(VolumeId volume, Consumer<Optional<Optional<VolumeView>>> view) {}
+}

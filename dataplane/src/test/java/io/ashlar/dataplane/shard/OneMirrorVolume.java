@@ -1,0 +1,54 @@
+package io.ashlar.dataplane.shard;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.Lease;
+import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.ServerState;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeView;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * A fixture: the rows of a volume whose lease is on server "here" and whose only mirror is on
+ * another server.
+ */
+final class OneMirrorVolume {
+
+    static final ServerId OTHER = new ServerId("other");
+
+    private OneMirrorVolume() {}
+
+    static VolumeView view(long epoch, VolumePolicy policy, ServerState otherState) {
+        MirrorId mirror = new MirrorId(1);
+        ExtentRow extent = ExtentRow.born(new ExtentId(3), new VolumeId(2), 0, List.of(mirror));
+        Lease lease = new Lease(epoch, Optional.of(new Holder(new ServerId("here"), 7)));
+        VolumeRow volume =
+                new VolumeRow(
+                        extent.volume(),
+                        "v",
+                        1 << 20,
+                        1 << 20,
+                        List.of(extent.id()),
+                        policy,
+                        lease);
+        LocationRow location =
+                new LocationRow(mirror, extent.id(), OTHER, new DeviceId(new UUID(3, 4)));
+        HostPort nowhere = new HostPort("127.0.0.1", 1);
+        ServerRow other =
+                new ServerRow(OTHER, new UUID(5, 6), "z", nowhere, nowhere, otherState, 8, false);
+        return new VolumeView(
+                volume, List.of(extent), Map.of(mirror, location), Map.of(OTHER, other));
+    }
+}

@@ -1,0 +1,217 @@
+package io.ashlar.metadata.catalog;
+
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.Availability;
+import io.ashlar.metadata.catalog.rules.Placement;
+import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.MirrorMove;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Decides the next change to the list of one extent's mirrors, during one pass of {@link Repairs}.
+ * It first adds a mirror, and removes the old one only when enough others are in sync. It never
+ * removes a member of an in-sync set.
+ *
+ * <p>The mirrors that are not retiring are always on distinct servers. The coordinator relies on
+ * that when it counts them.
+ */
+final class ExtentRepair {
+
+    /**
+     * The most mirrors that an extent may have, including lost ones, as a multiple of the number
+     * that its policy requires.
+     */
+    private static final int MAX_MIRROR_FACTOR = 2;
+
+    private final TablesView tables;
+    private final Placement placement;
+    private final Set<DeviceId> leaving;
+    private final Set<DeviceId> suspect;
+    private final Predicate<ExtentRow> hopeless;
+
+    /**
+     * Creates the planner for one pass.
+     *
+     * @param leaving the devices whose mirrors must be replaced
+     * @param suspect those devices, and the ones that have been down for the short grace period
+     * @param hopeless whether the unfinished move in a row cannot succeed
+     */
+    ExtentRepair(
+            TablesView tables,
+            Placement placement,
+            Set<DeviceId> leaving,
+            Set<DeviceId> suspect,
+            Predicate<ExtentRow> hopeless) {
+        this.tables = tables;
+        this.placement = placement;
+        this.leaving = leaving;
+        this.suspect = suspect;
+        this.hopeless = hopeless;
+    }
+
+    /** Whether only one server has an in-sync mirror that is online. */
+    boolean hasOneCopy(ExtentRow row) {
+        return Availability.copies(tables, online(row).stream()) == 1;
+    }
+
+    private List<MirrorId> online(ExtentRow row) {
+        return row.current().stream().filter(m -> Availability.isOnline(tables, m)).toList();
+    }
+
+    Optional<Command> plan(ExtentRow row) {
+        VolumeRow volume = tables.volumes().get(row.volume()).orElseThrow();
+        int wanted = volume.policy().mirrors();
+        Optional<MirrorId> cancelled =
+                row.move().filter(move -> isCancelled(row, move)).map(MirrorMove::to);
+        Optional<MirrorId> movedOut = cancelled.or(() -> row.move().map(MirrorMove::from));
+        List<MirrorId> staying =
+                onDistinctServers(
+                        row,
+                        row.mirrors().stream()
+                                .filter(m -> !movedOut.equals(Optional.of(m)) && !mustLeave(row, m))
+                                .toList());
+        retireSurplus(row, wanted, staying);
+        List<MirrorId> retiring = new ArrayList<>(row.mirrors());
+        retiring.removeAll(staying);
+        List<MirrorId> kept = kept(row, wanted, staying, cancelled);
+        retiring.retainAll(kept);
+        Optional<DeviceId> addOn =
+                staying.size() < wanted && kept.size() < MAX_MIRROR_FACTOR * wanted
+                        ? placement
+                                .placeBeside(
+                                        volume.policy(), staying, volume.extentSize(row.index()))
+                                .map(DeviceRow::id)
+                        : Optional.empty();
+        Optional<MirrorId> source = row.move().map(MirrorMove::from).filter(retiring::contains);
+        if (source.isPresent() && addOn.equals(source.map(m -> at(m).device()))) {
+            // The device may lack the space for a second mirror of the extent. It keeps the one
+            // that it has, which ends the move.
+            retiring.remove(source.get());
+            addOn = Optional.empty();
+        } else if (staying.size() < wanted && addOn.isEmpty()) {
+            // No replacement can be placed. Retiring a mirror would only stop it from being
+            // resynced.
+            Set<ServerId> servers =
+                    staying.stream()
+                            .map(m -> at(m).server())
+                            .collect(Collectors.toCollection(HashSet::new));
+            for (MirrorId mirror : List.copyOf(retiring)) {
+                if (!movedOut.equals(Optional.of(mirror)) && servers.add(at(mirror).server())) {
+                    retiring.remove(mirror);
+                }
+            }
+        }
+        boolean unchanged =
+                kept.equals(row.mirrors())
+                        && Set.copyOf(retiring).equals(Set.copyOf(row.retiring()))
+                        && addOn.isEmpty();
+        return unchanged
+                ? Optional.empty()
+                : Optional.of(
+                        new Command.PlanMirrors(
+                                row.id(), row.planVersion(), kept, retiring, addOn));
+    }
+
+    /**
+     * A move whose new mirror is in sync is completed, unless that mirror must be replaced itself.
+     */
+    private boolean isCancelled(ExtentRow row, MirrorMove move) {
+        return mustLeave(row, move.to())
+                || (!row.inSync().contains(move.to())
+                        && (suspect.contains(at(move.to()).device()) || hopeless.test(row)));
+    }
+
+    /**
+     * Whether a mirror must be replaced because of its device. A replacement that began early, for
+     * an extent's last copy, continues when the extent has a second copy again.
+     */
+    private boolean mustLeave(ExtentRow row, MirrorId mirror) {
+        DeviceId device = at(mirror).device();
+        return leaving.contains(device)
+                || (suspect.contains(device)
+                        && (row.retiring().contains(mirror)
+                                || (hasOneCopy(row) && !online(row).contains(mirror))));
+    }
+
+    /** Keeps one mirror on each server, preferably one that is in sync. */
+    private List<MirrorId> onDistinctServers(ExtentRow row, List<MirrorId> mirrors) {
+        Map<ServerId, MirrorId> best = new HashMap<>();
+        for (MirrorId mirror : mirrors) {
+            best.merge(
+                    at(mirror).server(),
+                    mirror,
+                    (older, newer) ->
+                            row.inSync().contains(older) || !row.inSync().contains(newer)
+                                    ? older
+                                    : newer);
+        }
+        return mirrors.stream()
+                .filter(best::containsValue)
+                .collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    /**
+     * Removes surplus mirrors from {@code staying}: those out of sync first, and the newest first.
+     */
+    private static void retireSurplus(ExtentRow row, int wanted, List<MirrorId> staying) {
+        long inSync = row.inSync().stream().filter(staying::contains).count();
+        for (boolean member : new boolean[] {false, true}) {
+            for (MirrorId mirror : List.copyOf(staying).reversed()) {
+                if (inSync >= wanted
+                        && staying.size() > wanted
+                        && row.inSync().contains(mirror) == member) {
+                    staying.remove(mirror);
+                }
+            }
+        }
+    }
+
+    /** Returns the mirrors without the retiring ones that may be dropped now. */
+    private List<MirrorId> kept(
+            ExtentRow row, int wanted, List<MirrorId> staying, Optional<MirrorId> cancelled) {
+        List<MirrorId> kept = new ArrayList<>(row.mirrors());
+        List<MirrorId> stale =
+                row.mirrors().stream()
+                        .filter(m -> !staying.contains(m) && !row.inSync().contains(m))
+                        .toList();
+        List<MirrorId> online = online(row);
+        // Stale mirrors are dropped only while in-sync mirrors are reachable. Otherwise an operator
+        // may need any of them for an override (guarantee P6 in protocol.md).
+        if (online.isEmpty()) {
+            return kept;
+        }
+        cancelled.filter(stale::contains).ifPresent(kept::remove);
+        if (online.stream().filter(staying::contains).count() >= wanted) {
+            kept.removeAll(stale);
+        } else if (staying.size() < wanted && kept.size() >= MAX_MIRROR_FACTOR * wanted) {
+            // The extent has reached its limit of mirrors, because replacements keep failing before
+            // they are in sync. Drop the newest to make room for another. The oldest is kept
+            // longest: it may once have been in sync, and be the operator's only copy.
+            stale.stream()
+                    .filter(kept::contains)
+                    .max(Comparator.naturalOrder())
+                    .ifPresent(kept::remove);
+        }
+        return kept;
+    }
+
+    private LocationRow at(MirrorId mirror) {
+        return tables.locations().get(mirror).orElseThrow();
+    }
+}

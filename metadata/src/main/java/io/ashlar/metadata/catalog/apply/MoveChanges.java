@@ -1,0 +1,66 @@
+package io.ashlar.metadata.catalog.apply;
+
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
+import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.MirrorMove;
+import io.ashlar.metadata.table.Tables;
+import java.util.Optional;
+
+/** Applies the start of moves, the draining of devices, and the balancer's switch. */
+final class MoveChanges {
+
+    private MoveChanges() {}
+
+    static ApplyResult started(Tables tables, Event.MovesStarted e) {
+        if (!tables.cluster().next().equals(e.expected())
+                || !Views.allDevicesExist(
+                        tables, e.starts().stream().map(Event.MovesStarted.Start::added).toList())
+                || !e.starts().stream()
+                        .allMatch(start ->
+                                tables.extents()
+                                        .get(start.added().extent())
+                                        .filter(row -> row.planVersion() == start.planVersion())
+                                        .isPresent())) {
+            return new Stale("an extent, a device or the id counters changed");
+        }
+        for (Event.MovesStarted.Start start : e.starts()) {
+            LocationRow added = start.added();
+            ExtentRow row = tables.extents().get(added.extent()).orElseThrow();
+            MirrorChanges.add(
+                    tables,
+                    added,
+                    tables.volumes().get(row.volume()).orElseThrow().extentSize(row.index()));
+            tables.extents()
+                    .put(
+                            row.id(),
+                            row.withMoveStarted(
+                                    new MirrorMove(
+                                            start.from(),
+                                            added.mirror(),
+                                            e.reason(),
+                                            start.bytes())));
+        }
+        tables.putCluster(tables.cluster().withNext(e.expected().after(e.starts().size())));
+        return new Applied(new Answer.Done());
+    }
+
+    static ApplyResult draining(Tables tables, Event.DeviceDraining e) {
+        Optional<DeviceRow> row = tables.devices().get(e.device());
+        if (row.isEmpty()) {
+            return new Stale("device " + e.device() + " was removed");
+        }
+        tables.devices().put(e.device(), row.get().withDraining(e.draining()));
+        return new Applied(new Answer.Done());
+    }
+
+    static ApplyResult switched(Tables tables, Event.BalancerSwitched e) {
+        tables.putCluster(tables.cluster().withBalancerEnabled(e.enabled()));
+        return new Applied(new Answer.Done());
+    }
+}

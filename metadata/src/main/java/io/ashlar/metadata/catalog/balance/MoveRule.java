@@ -1,0 +1,159 @@
+package io.ashlar.metadata.catalog.balance;
+
+import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.metadata.catalog.rules.DeviceFill;
+import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.MirrorMove.Reason;
+import io.ashlar.metadata.model.ServerReport;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** The conditions that the target of a move must meet. */
+public final class MoveRule {
+
+    /** A device from this fill on is relieved even while the balancer is paused. */
+    static final double NEARLY_FULL = DeviceFill.HIGH;
+
+    /** A move must leave this share of its target free. */
+    private static final double RESERVE = 0.05;
+
+    /** The least reserve. A resync copies 1 MiB at a time. */
+    private static final long MIN_RESERVE_BYTES = 4L << 20;
+
+    /** Why a device cannot take a mirror. Later constants apply to more suitable devices. */
+    enum Obstacle {
+        SAME_DEVICE,
+        UNAVAILABLE,
+        SAME_SERVER,
+        CLASS,
+        ZONE,
+        OVERCOMMITTED,
+        SPACE
+    }
+
+    private MoveRule() {}
+
+    /** Whether a target has used up half of the reserve, so that moves to it are cancelled. */
+    public static boolean isExhausted(ServerReport.DeviceSpace target) {
+        return target.freeBytes() < reserve(target.usedBytes() + target.freeBytes()) / 2;
+    }
+
+    private static long reserve(long usableBytes) {
+        return Math.max(MIN_RESERVE_BYTES, (long) (usableBytes * RESERVE));
+    }
+
+    /** Returns what prevents a move, if anything. */
+    static Optional<Obstacle> obstacle(MirrorModel mirror, DeviceModel target, Reason reason) {
+        if (target.row.id().equals(mirror.device().row.id())) {
+            return Optional.of(Obstacle.SAME_DEVICE);
+        }
+        if (!target.accepts()) {
+            return Optional.of(Obstacle.UNAVAILABLE);
+        }
+        if (mirror.sharesServer(target)) {
+            return Optional.of(Obstacle.SAME_SERVER);
+        }
+        if (!mirror.classAllows(target)) {
+            return Optional.of(Obstacle.CLASS);
+        }
+        if (mirror.sharesZone(target) && !mayShareZone(mirror, reason)) {
+            return Optional.of(Obstacle.ZONE);
+        }
+        if (!target.mayAllocate(mirror.extentBytes())) {
+            return Optional.of(Obstacle.OVERCOMMITTED);
+        }
+        boolean optional = reason == Reason.CLASS || reason == Reason.ZONE;
+        return target.freeAsTarget() - mirror.bytes() < reserve(target.usableBytes)
+                        || (optional
+                                && target.fillAsTarget() + target.share(mirror.bytes())
+                                        >= NEARLY_FULL)
+                ? Optional.of(Obstacle.SPACE)
+                : Optional.empty();
+    }
+
+    /**
+     * Only a drain and a change of class may reduce the number of an extent's zones, and not if
+     * they are strict.
+     */
+    private static boolean mayShareZone(MirrorModel mirror, Reason reason) {
+        return switch (reason) {
+            case ZONE -> false;
+            case OPERATOR, FULL, FILL -> mirror.sharesZone(mirror.device());
+            case DRAIN, CLASS ->
+                    mirror.sharesZone(mirror.device()) || !mirror.policy().strictZones();
+        };
+    }
+
+    /**
+     * Returns the best permitted target: one in a zone of its own, then one that is not slow, then
+     * one of the source's class, then the emptiest.
+     */
+    static Optional<DeviceModel> bestTarget(
+            MirrorModel mirror, List<DeviceModel> targets, Reason reason) {
+        return targets.stream()
+                .filter(target -> obstacle(mirror, target, reason).isEmpty())
+                .min(
+                        Comparator.comparing(mirror::sharesZone)
+                                .thenComparing(target -> target.row.slow())
+                                .thenComparing(target ->
+                                        !target.deviceClass().equals(mirror.device().deviceClass()))
+                                .thenComparingDouble(target ->
+                                        target.fillAsTarget() + target.share(mirror.bytes())));
+    }
+
+    /**
+     * Returns the refusal for a mirror without a permitted target. It describes the most suitable
+     * device.
+     */
+    static Refusal refusal(MirrorModel mirror, List<DeviceModel> targets, Reason reason) {
+        DeviceModel closest =
+                targets.stream()
+                        .max(
+                                Comparator.comparing((DeviceModel target) ->
+                                                obstacle(mirror, target, reason).orElseThrow())
+                                        .thenComparingLong(DeviceModel::freeAsTarget))
+                        .orElseThrow();
+        Obstacle obstacle = obstacle(mirror, closest, reason).orElseThrow();
+        String why =
+                switch (obstacle) {
+                    case SAME_DEVICE ->
+                            targets.size() == 1 && reason == Reason.OPERATOR
+                                    ? "it is already on that device"
+                                    : "there is no other device";
+                    case UNAVAILABLE ->
+                            closest
+                                    + " has failed or is draining, or its server is down, draining, in maintenance mode, or has not reported yet";
+                    case SAME_SERVER ->
+                            "server '%s' already has a mirror of this extent"
+                                    .formatted(closest.row.server());
+                    case CLASS ->
+                            "the volume requires device class '%s', and %s is not of that class"
+                                    .formatted(
+                                            mirror.policy().deviceClass().orElseThrow(), closest);
+                    case ZONE ->
+                            "%s is in zone '%s', which already has a mirror of this extent"
+                                    .formatted(closest, closest.zone);
+                    case OVERCOMMITTED ->
+                            "%s would be overcommitted to more than %d times its capacity"
+                                    .formatted(closest, DeviceRow.OVERCOMMIT);
+                    case SPACE ->
+                            "it needs %s, and %s has only %s free, part of which is kept in reserve"
+                                    .formatted(
+                                            rounded(mirror.bytes()),
+                                            closest,
+                                            rounded(closest.freeAsTarget()));
+                };
+        boolean space = obstacle == Obstacle.SPACE || obstacle == Obstacle.OVERCOMMITTED;
+        return new Refusal(
+                space ? ErrorCode.NO_SPACE : ErrorCode.UNPLACEABLE,
+                "%s cannot move%s: %s"
+                        .formatted(mirror, targets.size() > 1 ? " to any other device" : "", why));
+    }
+
+    private static ByteSize rounded(long bytes) {
+        return new ByteSize(Math.max(0, bytes) >> 20 << 20);
+    }
+}

@@ -1,0 +1,68 @@
+package io.ashlar.metadata.catalog.query;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.MaintenanceRule;
+import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.model.DeviceMirror;
+import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.DeviceState;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Reports how far a server is on its way into or out of maintenance mode. */
+public final class MaintenanceProgress {
+    private MaintenanceProgress() {}
+
+    public static Answer answer(TablesView tables, LeaderView leader, ServerId server) {
+        Optional<ServerRow> found = tables.servers().get(server);
+        if (found.isEmpty()) {
+            return new Answer.Rejected(ErrorCode.NOT_FOUND, "no server '" + server + "'");
+        }
+        ServerRow row = found.get();
+        MaintenanceRule rule = new MaintenanceRule(tables, leader, server);
+        Set<String> resyncing = new TreeSet<>();
+        Set<String> failed = new TreeSet<>();
+        for (DeviceRow device : tables.devices().rows()) {
+            if (!device.server().equals(server)) {
+                continue;
+            }
+            tables.placed()
+                    .scan(
+                            DeviceMirror.first(device.id()),
+                            DeviceMirror.last(device.id()),
+                            (key, at) -> {
+                                ExtentRow extent = tables.extents().get(at.extent()).orElseThrow();
+                                if (extent.retiring().contains(key.mirror())) {
+                                    return;
+                                }
+                                if (device.state() == DeviceState.FAILED) {
+                                    failed.add(Views.name(tables, at.volume()));
+                                } else if (!extent.current().contains(key.mirror())) {
+                                    resyncing.add(Views.name(tables, at.volume()));
+                                }
+                            });
+        }
+        return new Answer.MaintenanceStatus(
+                row,
+                row.maintenance()
+                        .filter(window -> !window.expired())
+                        .flatMap(window -> rule.risk(window.check()))
+                        .orElse(""),
+                rule.leases().stream()
+                        .filter(rule::canHandOver)
+                        .map(VolumeRow::name)
+                        .sorted()
+                        .toList(),
+                List.copyOf(resyncing),
+                List.copyOf(failed));
+    }
+}

@@ -1,0 +1,234 @@
+package io.ashlar.metadata.catalog.rules;
+
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.model.DeviceMirror;
+import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.MaintenanceWindow;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.ServerVolume;
+import io.ashlar.metadata.model.VolumeExtent;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Decides whether a server can be stopped for maintenance without putting a volume at risk. */
+public final class MaintenanceRule {
+    /** A volume has a spare copy while it has this many. */
+    private static final int WITH_SPARE = 2;
+
+    /** The most volumes that a message names. */
+    private static final int MAX_NAMED = 10;
+
+    private final TablesView tables;
+    private final LeaderView leader;
+    private final ServerId server;
+    private final Availability availability;
+
+    /** This server, and the others that are in maintenance mode. */
+    private final Set<ServerId> stopping = new HashSet<>();
+
+    public MaintenanceRule(TablesView tables, LeaderView leader, ServerId server) {
+        this.tables = tables;
+        this.leader = leader;
+        this.server = server;
+        this.availability = new Availability(tables, leader.cutOff());
+        stopping.addAll(inMaintenance(tables));
+        stopping.add(server);
+    }
+
+    /** Returns the servers that are in maintenance mode. */
+    public static List<ServerId> inMaintenance(TablesView tables) {
+        return tables.servers().rows().stream()
+                .filter(ServerRow::inMaintenance)
+                .map(ServerRow::id)
+                .toList();
+    }
+
+    /**
+     * Whether a volume would have all its mirrors if those on servers in maintenance mode were in
+     * sync.
+     */
+    public static boolean lacksOnlyMirrorsInMaintenance(TablesView tables, VolumeRow volume) {
+        for (ExtentId id : volume.extents()) {
+            ExtentRow extent = tables.extents().get(id).orElseThrow();
+            Set<ServerId> counted = new HashSet<>();
+            for (MirrorId mirror : extent.mirrors()) {
+                ServerId at = tables.locations().get(mirror).orElseThrow().server();
+                if (tables.servers().get(at).orElseThrow().inMaintenance()
+                        || (extent.current().contains(mirror)
+                                && Availability.isOnline(tables, mirror))) {
+                    counted.add(at);
+                }
+            }
+            if (counted.size() < volume.policy().mirrors()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private List<VolumeExtent> extentsOn(DeviceId device) {
+        List<VolumeExtent> extents = new ArrayList<>();
+        tables.placed()
+                .scan(
+                        DeviceMirror.first(device),
+                        DeviceMirror.last(device),
+                        (_, at) -> extents.add(at));
+        return extents;
+    }
+
+    /** Returns the volumes that the server's running process coordinates. */
+    public List<VolumeRow> leases() {
+        List<VolumeRow> held = new ArrayList<>();
+        tables.held()
+                .scan(
+                        ServerVolume.first(server),
+                        ServerVolume.last(server),
+                        (key, _) -> held.add(tables.volumes().get(key.volume()).orElseThrow()));
+        held.removeIf(volume -> LeaseRule.basis(tables, volume.lease()).isPresent());
+        return held;
+    }
+
+    /** Whether another server can take over a volume. */
+    public boolean canHandOver(VolumeRow volume) {
+        return tables.servers().rows().stream()
+                .filter(row -> row.inService() && !row.id().equals(server))
+                .map(ServerRow::id)
+                .anyMatch(id ->
+                        availability.has(id) && KeyHolders.canServe(leader.reports(), volume, id));
+    }
+
+    /**
+     * Describes the volumes that fail the check if the server stops now; empty if there is none.
+     */
+    public Optional<String> risk(MaintenanceWindow.Check check) {
+        if (check == MaintenanceWindow.Check.NONE) {
+            return Optional.empty();
+        }
+        SortedMap<String, String> risks = new TreeMap<>();
+        boolean onlyPolicy = true;
+        for (DeviceRow device : tables.devices().rows()) {
+            if (!device.server().equals(server)) {
+                continue;
+            }
+            for (VolumeExtent at : extentsOn(device.id())) {
+                VolumeRow volume = tables.volumes().get(at.volume()).orElseThrow();
+                ExtentRow extent = tables.extents().get(at.extent()).orElseThrow();
+                int copies = remainingCopies(volume, extent);
+                if (copies < required(volume.policy(), check)) {
+                    risks.computeIfAbsent(
+                            volume.name(), _ -> describe(volume, extent, copies, check));
+                    onlyPolicy &=
+                            copies
+                                    >= required(
+                                            volume.policy(),
+                                            MaintenanceWindow.Check.ALLOW_NO_SPARE);
+                }
+            }
+        }
+        for (VolumeRow volume : leases()) {
+            if (required(volume.policy(), check) > 0
+                    && !canHandOver(volume)
+                    && !risks.containsKey(volume.name())) {
+                risks.put(
+                        volume.name(),
+                        "no other server can coordinate volume '%s'%s"
+                                .formatted(
+                                        volume.name(),
+                                        volume.policy().key().isPresent()
+                                                ? ", which needs its master key"
+                                                : ""));
+                onlyPolicy = false;
+            }
+        }
+        if (risks.isEmpty()) {
+            return Optional.empty();
+        }
+        String more =
+                risks.size() > MAX_NAMED
+                        ? "; and %d more volumes".formatted(risks.size() - MAX_NAMED)
+                        : "";
+        String remedy =
+                onlyPolicy
+                        ? "add mirrors with 'ashlar volume set --mirrors', or accept this with --allow-no-spare"
+                        : "restore or add copies first, or skip the check with --force";
+        return Optional.of(
+                risks.values().stream().limit(MAX_NAMED).collect(Collectors.joining("; "))
+                        + more
+                        + ": "
+                        + remedy);
+    }
+
+    private static int required(VolumePolicy policy, MaintenanceWindow.Check check) {
+        if (policy.minCopies() > 1) {
+            return policy.minCopies(); // with fewer, writes would wait
+        }
+        return check == MaintenanceWindow.Check.SPARE_COPY
+                ? WITH_SPARE
+                : Math.min(WITH_SPARE, policy.mirrors() - 1);
+    }
+
+    /** Counts the copies that stay reachable while the servers in maintenance are down. */
+    private int remainingCopies(VolumeRow volume, ExtentRow extent) {
+        int reachable =
+                Availability.copies(
+                        tables,
+                        extent.current().stream()
+                                .filter(mirror ->
+                                        availability.has(mirror)
+                                                && !stopping.contains(serverOf(mirror))));
+        // A move may complete at any time: its new mirror then replaces the retiring one.
+        long stopped =
+                extent.mirrors().stream()
+                        .filter(mirror ->
+                                stopping.contains(serverOf(mirror))
+                                        && !extent.retiring().contains(mirror))
+                        .count();
+        return Math.clamp(volume.policy().mirrors() - stopped, 0, reachable);
+    }
+
+    private String describe(
+            VolumeRow volume, ExtentRow extent, int copies, MaintenanceWindow.Check check) {
+        Set<String> causes = new TreeSet<>();
+        for (MirrorId mirror : extent.mirrors()) {
+            ServerId at = serverOf(mirror);
+            if (at.equals(server)) {
+                continue;
+            }
+            if (stopping.contains(at)) {
+                causes.add(at + " is in maintenance mode");
+            } else if (!availability.has(at)) {
+                causes.add(at + " is down");
+            } else if (!availability.has(mirror)) {
+                causes.add("its device on " + at + " has failed");
+            } else if (!extent.current().contains(mirror)) {
+                causes.add("its mirror on " + at + " is not in sync");
+            }
+        }
+        return "volume '%s' would keep %d of %d copies and needs %d%s%s"
+                .formatted(
+                        volume.name(),
+                        copies,
+                        volume.policy().mirrors(),
+                        required(volume.policy(), check),
+                        volume.policy().minCopies() > 1 ? " for its --min-copies" : "",
+                        causes.isEmpty() ? "" : " (" + String.join(", ", causes) + ")");
+    }
+
+    private ServerId serverOf(MirrorId mirror) {
+        return tables.locations().get(mirror).orElseThrow().server();
+    }
+}

@@ -1,0 +1,73 @@
+package io.ashlar.metadata.model;
+
+import io.ashlar.common.api.Internal;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.MirrorId;
+import java.util.List;
+
+/**
+ * The part of a {@link ServerReport} that describes the server's load. Servers below the feature
+ * level {@link ServerReport#BALANCING} send none.
+ *
+ * @param devices the latency of each device since the previous report
+ * @param mirrors the allocated space of at most {@link #MAX_MIRRORS} of the server's mirrors
+ * @param copying whether the server copies mirrors, or has copies queued
+ * @param unreadable the data that blocks its copies, in at most {@link #MAX_UNREADABLE} ranges
+ */
+@Internal
+public record ServerLoad(
+        List<DeviceLatency> devices,
+        List<MirrorSize> mirrors,
+        boolean copying,
+        List<UnreadableRange> unreadable) {
+
+    /** The maximum number of mirrors in a report, which bounds the size of a heartbeat. */
+    public static final int MAX_MIRRORS = 256;
+
+    /** The maximum number of unreadable ranges in a report. */
+    public static final int MAX_UNREADABLE = 64;
+
+    /** The load of a server that reports none. */
+    public static final ServerLoad NONE = new ServerLoad(List.of(), List.of(), false, List.of());
+
+    /**
+     * The requests that a device has completed since the previous report.
+     *
+     * @param readMicros the mean latency of the reads; 0 if there were none
+     * @param writeMicros the mean latency of the writes; 0 if there were none
+     */
+    @Internal
+    public record DeviceLatency(
+            DeviceId device, long reads, long readMicros, long writes, long writeMicros) {}
+
+    /** The space that a mirror occupies on its device. */
+    @Internal
+    public record MirrorSize(MirrorId mirror, long allocatedBytes) {}
+
+    /** Copies the lists. */
+    public ServerLoad {
+        devices = List.copyOf(devices);
+        mirrors = List.copyOf(mirrors);
+        unreadable = List.copyOf(unreadable);
+    }
+
+    /** Returns a copy with these latencies. */
+    public ServerLoad withDevices(List<DeviceLatency> next) {
+        return new ServerLoad(next, mirrors, copying, unreadable);
+    }
+
+    /** Returns a copy with these mirror sizes. */
+    public ServerLoad withMirrors(List<MirrorSize> next) {
+        return new ServerLoad(devices, next, copying, unreadable);
+    }
+
+    /** Returns a copy with this copy activity. */
+    public ServerLoad withCopying(boolean next) {
+        return new ServerLoad(devices, mirrors, next, unreadable);
+    }
+
+    /** Returns a copy with these unreadable ranges. */
+    public ServerLoad withUnreadable(List<UnreadableRange> next) {
+        return new ServerLoad(devices, mirrors, copying, next);
+    }
+}

@@ -1,0 +1,30 @@
+package io.ashlar.metadata.model;
+
+import io.ashlar.common.api.Internal;
+import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.id.VolumeId;
+
+/**
+ * Data that a resync or a flatten must copy, and that no reachable mirror can read. The copy is
+ * retried, but cannot finish until the data is repaired or no longer needed.
+ *
+ * @param offset the start of a byte range of the volume that contains an unreadable block
+ * @param inherited whether the data belongs to the parent snapshot, so that only a flatten needs it
+ */
+@Internal
+public record UnreadableRange(VolumeId volume, long offset, long length, boolean inherited) {
+
+    /** Describes the problem and its remedy. */
+    public Problem problem(String volumeName) {
+        return new Problem(
+                Problem.UNREADABLE,
+                volumeName,
+                "the %s of volume '%s' cannot finish, because no reachable mirror can read a block in the %s at offset %d: bring back any mirror that is down, or overwrite that range%s"
+                        .formatted(
+                                inherited ? "flatten" : "resync",
+                                volumeName,
+                                new ByteSize(length),
+                                offset,
+                                inherited ? "" : " and delete the snapshots that contain it"));
+    }
+}

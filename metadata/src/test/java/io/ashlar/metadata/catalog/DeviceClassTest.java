@@ -1,0 +1,139 @@
+package io.ashlar.metadata.catalog;
+
+import static io.ashlar.metadata.catalog.Cluster.ABLE;
+import static io.ashlar.metadata.catalog.Cluster.GIB;
+import static io.ashlar.metadata.catalog.Cluster.device;
+import static io.ashlar.metadata.catalog.Cluster.register;
+import static io.ashlar.metadata.catalog.Cluster.server;
+import static io.ashlar.metadata.catalog.Cluster.view;
+import static java.util.stream.Collectors.toSet;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.DeviceClass;
+import io.ashlar.metadata.model.DeviceClass.Source;
+import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests device classes. Servers 1 and 2 have an "nvme" device, and servers 3 to 5 an "hdd". */
+class DeviceClassTest {
+
+    private final Catalog catalog = Cluster.catalog(5);
+
+    @BeforeEach
+    void classify() {
+        for (int n = 1; n <= 5; n++) {
+            catalog.ask(new Query.Heartbeat(server(n), 1, ABLE));
+            assertEquals(new Answer.Done(), set(n, n <= 2 ? "nvme" : "hdd", Source.DETECTION));
+        }
+    }
+
+    private Answer set(int n, String name, Source source) {
+        return catalog.submit(
+                new Command.SetDeviceClass(server(n), device(n), new DeviceClass(name), source));
+    }
+
+    private String classOf(int n) {
+        return catalog.tables()
+                .devices()
+                .get(device(n))
+                .orElseThrow()
+                .deviceClass()
+                .orElseThrow()
+                .name();
+    }
+
+    private static VolumePolicy policy(int mirrors, String name) {
+        return new VolumePolicy(mirrors, 1).withDeviceClass(Optional.of(new DeviceClass(name)));
+    }
+
+    private Answer create(long size, VolumePolicy policy) {
+        return catalog.submit(new Command.CreateVolume(new UUID(1, 1), "db", size, 0, policy));
+    }
+
+    private Set<DeviceId> devicesInUse() {
+        return catalog.tables().locations().rows().stream()
+                .map(LocationRow::device)
+                .collect(toSet());
+    }
+
+    private static void assertRefused(ErrorCode code, String reason, Answer answer) {
+        Answer.Rejected refusal = assertInstanceOf(Answer.Rejected.class, answer);
+        assertEquals(code, refusal.code());
+        assertTrue(refusal.message().contains(reason), refusal.message());
+    }
+
+    @Test
+    void creationAndGrowthUseOnlyTheClass() {
+        VolumeRow row = view(create(64 * GIB, policy(2, "NVMe"))).volume();
+        assertEquals(
+                256 * GIB,
+                view(catalog.submit(new Command.GrowVolume(row.id(), 256 * GIB)))
+                        .volume()
+                        .sizeBytes());
+        assertEquals(Set.of(device(1), device(2)), devicesInUse());
+    }
+
+    @Test
+    void aClassWithTooFewDevicesIsRefused() {
+        assertRefused(
+                ErrorCode.UNPLACEABLE,
+                "existing classes: hdd, nvme",
+                create(GIB, policy(1, "tape")));
+        assertRefused(ErrorCode.UNPLACEABLE, "of class 'nvme'", create(GIB, policy(3, "nvme")));
+        assertEquals(List.of(), catalog.tables().volumes().rows());
+    }
+
+    @Test
+    void aVolumeCannotChangeToAClassThatCannotHoldIt() {
+        VolumeRow row = view(create(1200 * GIB, policy(2, "hdd"))).volume();
+        assertRefused(
+                ErrorCode.UNPLACEABLE,
+                "no device has that class",
+                catalog.submit(
+                        new Command.ConfigureVolume(row.id(), row.policy(), policy(2, "tape"))));
+        assertRefused(
+                ErrorCode.NO_SPACE,
+                "of class 'nvme'",
+                catalog.submit(
+                        new Command.ConfigureVolume(row.id(), row.policy(), policy(2, "nvme"))));
+        assertEquals(List.of(row), catalog.tables().volumes().rows());
+    }
+
+    @Test
+    void aDeviceKeepsItsClassWhileItsMirrorsHaveNowhereToGo() {
+        create(GIB, policy(2, "nvme"));
+        assertRefused(ErrorCode.UNPLACEABLE, "volume 'db'", set(1, "hdd", Source.OPERATOR));
+        assertEquals("nvme", classOf(1));
+        set(3, "nvme", Source.OPERATOR);
+        assertEquals(new Answer.Done(), set(1, "hdd", Source.OPERATOR));
+        assertEquals("hdd", classOf(1));
+    }
+
+    @Test
+    void theLatestExplicitChangeWinsAcrossRestarts() {
+        set(1, "fast", Source.CONFIGURATION);
+        assertEquals("fast", classOf(1));
+        set(1, "gold", Source.OPERATOR);
+        catalog.submit(new Command.ExpireServer(server(1), 1));
+        assertInstanceOf(Answer.Registered.class, catalog.submit(register(1, 2)));
+        set(1, "fast", Source.CONFIGURATION);
+        set(1, "nvme", Source.DETECTION);
+        assertEquals("gold", classOf(1));
+        set(1, "slow", Source.CONFIGURATION);
+        assertEquals("slow", classOf(1));
+    }
+}

@@ -1,0 +1,92 @@
+package io.ashlar.ops.action;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.UnreadableRange;
+import io.ashlar.metadata.model.VolumeView;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Ends the wait for a copy that cannot finish, because its coordinator reports unreadable data. */
+final class BlockedCopies {
+
+    private final MetadataRequests metadata;
+    private final List<UnreadableRange> ranges;
+
+    /** Takes the ranges from a list of servers that includes their reports. */
+    BlockedCopies(MetadataRequests metadata, Answer.Servers servers) {
+        this.metadata = metadata;
+        this.ranges =
+                servers.reports().values().stream()
+                        .flatMap(report -> report.load().unreadable().stream())
+                        .toList();
+    }
+
+    static BlockedCopies read(MetadataRequests metadata) {
+        return new BlockedCopies(
+                metadata,
+                Answers.retryWhileUnavailable(
+                        () -> metadata.ask(new Query.ListServers(true), Answer.Servers.class)));
+    }
+
+    /**
+     * Throws {@code CORRUPT} if a resync is blocked in an extent that has one of the awaited
+     * mirrors.
+     */
+    void checkResyncs(Predicate<LocationRow> awaited) {
+        for (UnreadableRange range : ranges) {
+            if (!range.inherited()) {
+                volume(range)
+                        .filter(view -> mirrors(view, range).anyMatch(awaited))
+                        .ifPresent(view -> {
+                            throw blocked(range, view);
+                        });
+            }
+        }
+    }
+
+    /** Throws {@code CORRUPT} if any copy of this volume is blocked. */
+    void checkVolume(VolumeView view) {
+        for (UnreadableRange range : ranges) {
+            if (range.volume().equals(view.volume().id())) {
+                throw blocked(range, view);
+            }
+        }
+    }
+
+    private static Stream<LocationRow> mirrors(VolumeView view, UnreadableRange range) {
+        ExtentId extent =
+                view.volume().extents().get((int) (range.offset() / view.volume().extentBytes()));
+        return view.locations().values().stream().filter(at -> at.extent().equals(extent));
+    }
+
+    /** Returns empty if the volume was removed after the report. */
+    private Optional<VolumeView> volume(UnreadableRange range) {
+        try {
+            return Optional.of(
+                    Answers.retryWhileUnavailable(() ->
+                                    metadata.ask(
+                                            new Query.ReadVolume(range.volume()),
+                                            Answer.Volume.class))
+                            .view());
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.NOT_FOUND) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    private static StorageException blocked(UnreadableRange range, VolumeView view) {
+        return new StorageException(
+                ErrorCode.CORRUPT,
+                range.problem(view.volume().name()).message()
+                        + "; the copy is retried in the background");
+    }
+}

@@ -1,0 +1,74 @@
+package io.ashlar.ops.attach;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.metadata.model.ServerRow;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Recognizes the servers that run on a client's machine. It resolves no names, so that a slow DNS
+ * server cannot delay an attach. A wrong result costs only a network hop.
+ *
+ * @param name the machine's host name or Kubernetes node name; empty if unknown
+ * @param addresses the addresses of its network interfaces; empty if unknown
+ */
+public record ClientMachine(String name, Set<InetAddress> addresses) {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientMachine.class);
+
+    /** Returns a machine of which only the name is known. */
+    public static ClientMachine named(String name) {
+        return new ClientMachine(name, Set.of());
+    }
+
+    /** Returns the machine that this process runs on. */
+    public static ClientMachine local() {
+        return new ClientMachine(hostName(), interfaceAddresses());
+    }
+
+    private static String hostName() {
+        try {
+            return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+        } catch (IOException e) {
+            LOG.debug("cannot read the host name", e);
+            return "";
+        }
+    }
+
+    private static Set<InetAddress> interfaceAddresses() {
+        try {
+            return NetworkInterface.networkInterfaces()
+                    .flatMap(NetworkInterface::inetAddresses)
+                    .collect(Collectors.toSet());
+        } catch (SocketException e) {
+            LOG.debug("cannot list the network interfaces", e);
+            return Set.of();
+        }
+    }
+
+    /**
+     * Whether the server has this machine's name, or advertises its name or one of its addresses to
+     * clients.
+     */
+    public boolean runs(ServerRow server) {
+        HostPort nbd = server.nbdAddress();
+        return hasName(server.id().name())
+                || hasName(nbd.host())
+                || (nbd.isLiteral() && addresses.contains(InetAddress.ofLiteral(nbd.host())));
+    }
+
+    /** Compares host names, of which one may lack its domain. */
+    private boolean hasName(String host) {
+        String own = name.toLowerCase(Locale.ROOT);
+        String other = host.toLowerCase(Locale.ROOT);
+        return own.equals(other) || own.startsWith(other + ".") || other.startsWith(own + ".");
+    }
+}

@@ -1,0 +1,42 @@
+package io.ashlar.ops.report;
+
+import io.ashlar.common.api.Internal;
+import io.ashlar.common.config.ByteSize;
+import java.util.List;
+
+/** The deleted volumes that still take space, because of their snapshots. */
+@Internal
+public record DeletedVolumesReport(List<Volume> volumes) implements Report {
+
+    /**
+     * One deleted volume.
+     *
+     * @param name the name that it had; if it has no snapshots, another volume may have it now
+     * @param size its size in bytes, which still counts as allocated
+     * @param snapshots the names of the snapshots that were kept
+     * @param usedBy the clones, and the snapshots of clones as VOLUME@NAME, that read from it
+     */
+    public record Volume(
+            String name,
+            long id,
+            long size,
+            int mirrors,
+            List<String> snapshots,
+            List<String> usedBy) {}
+
+    @Override
+    public String text() {
+        TextTable table =
+                new TextTable("DELETED VOLUME", "ID", "SIZE", "MIRRORS", "SNAPSHOTS", "USED BY");
+        for (Volume v : volumes) {
+            table.row(
+                    v.name,
+                    v.id,
+                    new ByteSize(v.size),
+                    v.mirrors,
+                    DeletedSnapshotsReport.cell(v.snapshots),
+                    DeletedSnapshotsReport.cell(v.usedBy));
+        }
+        return table.toString();
+    }
+}

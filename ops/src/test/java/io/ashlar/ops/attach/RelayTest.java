@@ -1,0 +1,188 @@
+package io.ashlar.ops.attach;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.config.HostPort;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the relay between a client's Unix socket and fake servers on loopback. */
+@Timeout(60)
+class RelayTest {
+
+    private static final Relay.Target TARGET = new Relay.Target("db:1", Optional.of(7L));
+    private static final Duration SHORT = Duration.ofMillis(100);
+    private static final Duration LONG = Duration.ofHours(1);
+
+    /** Serves one volume under any export name, and never replies to a request. */
+    private static final class Server implements AutoCloseable {
+
+        private static final String GREETING = "4e42444d41474943" + "49484156454f5054" + "0003";
+        private static final String REPLY_TO_GO = "0003e889045565a9" + "00000007";
+
+        private final ServerSocket listener =
+                new ServerSocket(0, 4, InetAddress.getLoopbackAddress());
+        private final long volumeId;
+
+        Server(long volumeId) throws IOException {
+            this.volumeId = volumeId;
+            Thread.startVirtualThread(this::acceptAll);
+        }
+
+        HostPort address() {
+            return new HostPort(
+                    listener.getInetAddress().getHostAddress(), listener.getLocalPort());
+        }
+
+        private void acceptAll() {
+            while (!listener.isClosed()) {
+                try (Socket client = listener.accept()) {
+                    serve(
+                            new DataInputStream(client.getInputStream()),
+                            new DataOutputStream(client.getOutputStream()));
+                } catch (IOException e) {
+                    // The client or the listener was closed.
+                }
+            }
+        }
+
+        private void serve(DataInputStream in, DataOutputStream out) throws IOException {
+            out.write(HexFormat.of().parseHex(GREETING));
+            in.skipNBytes(4 + 8 + 4);
+            in.skipNBytes(in.readInt());
+            reply(out, 3, HexFormat.of().parseHex("0000" + "0000000000001000" + "016d"));
+            reply(out, 3, ("\0\2Ashlar volume " + volumeId + " of 4KiB").getBytes(US_ASCII));
+            reply(out, 1, new byte[0]);
+            in.readAllBytes();
+        }
+
+        private static void reply(DataOutputStream out, int kind, byte[] payload)
+                throws IOException {
+            out.write(HexFormat.of().parseHex(REPLY_TO_GO));
+            out.writeInt(kind);
+            out.writeInt(payload.length);
+            out.write(payload);
+        }
+
+        @Override
+        public void close() throws IOException {
+            listener.close();
+        }
+    }
+
+    private static SocketChannel connect(Path socket) throws IOException {
+        return SocketChannel.open(UnixDomainSocketAddress.of(socket));
+    }
+
+    private static NbdHandshake handshake(SocketChannel client) {
+        NbdHandshake handshake =
+                new NbdHandshake(
+                        new Wire() {
+                            @Override
+                            public void send(byte[] bytes) {
+                                assertDoesNotThrow(() -> client.write(ByteBuffer.wrap(bytes)));
+                            }
+
+                            @Override
+                            public byte[] receive(int count) {
+                                return assertDoesNotThrow(
+                                        () -> Channels.newInputStream(client).readNBytes(count));
+                            }
+                        });
+        handshake.begin();
+        return handshake;
+    }
+
+    @Test
+    void skipsAnotherVolumeWithTheSameExportName(@TempDir Path directory) throws IOException {
+        Path socket = directory.resolve("nbd");
+        AtomicInteger lookups = new AtomicInteger();
+        try (Server other = new Server(8);
+                Server same = new Server(7);
+                Relay _ =
+                        Relay.start(
+                                socket,
+                                TARGET,
+                                () ->
+                                        List.of(
+                                                (lookups.getAndIncrement() == 0 ? other : same)
+                                                        .address()));
+                SocketChannel client = connect(socket)) {
+            assertEquals(TARGET.volumeId(), handshake(client).go(TARGET.export()).volume());
+        }
+    }
+
+    @Test
+    void closesAConnectionWhoseServerDoesNotReply(@TempDir Path directory) throws IOException {
+        Path socket = directory.resolve("nbd");
+        try (Server server = new Server(7);
+                Relay _ =
+                        Relay.start(
+                                socket,
+                                TARGET,
+                                () -> List.of(server.address()),
+                                Duration.ZERO,
+                                SHORT);
+                SocketChannel client = connect(socket)) {
+            handshake(client); // sends the client's flags, to which the server does not reply
+
+            assertEquals(-1, client.read(ByteBuffer.allocate(1)));
+        }
+    }
+
+    /** The server greets no second connection while it serves one, like a frozen process. */
+    @Test
+    void closesAConnectionWhoseServerFreezesAfterAReply(@TempDir Path directory)
+            throws IOException {
+        Path socket = directory.resolve("nbd");
+        try (Server server = new Server(7);
+                Relay _ =
+                        Relay.start(
+                                socket,
+                                TARGET,
+                                () -> List.of(server.address()),
+                                Duration.ZERO,
+                                SHORT);
+                SocketChannel client = connect(socket)) {
+            byte[] greeting = HexFormat.of().parseHex(Server.GREETING);
+
+            assertArrayEquals(greeting, Channels.newInputStream(client).readAllBytes());
+        }
+    }
+
+    @Test
+    void connectsOnlyAfterTheFailoverDelay(@TempDir Path directory) throws IOException {
+        Path socket = directory.resolve("nbd");
+        Duration delay = Duration.ofSeconds(1);
+        long begun = System.nanoTime();
+        try (Server server = new Server(7);
+                Relay _ =
+                        Relay.start(socket, TARGET, () -> List.of(server.address()), delay, LONG);
+                SocketChannel client = connect(socket)) {
+            handshake(client);
+
+            assertTrue(System.nanoTime() - begun >= delay.toNanos());
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package io.ashlar.ops.daemon;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.Catalog;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.action.Answers;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** Tests when a restarted server lets a rolling update continue. */
+class ServerReadinessTest {
+
+    private static final ServerId SELF = new ServerId("s1");
+    private static final ServerId OTHER = new ServerId("s2");
+    private static final Optional<String> READY = Optional.empty();
+    private static final Optional<String> RESYNCING =
+            Optional.of("resyncing volume 'db' (volumes out of sync: 1)");
+
+    private final Catalog catalog =
+            new Catalog(new ClusterId(new UUID(1, 2)), Duration.ofSeconds(2), () -> 1_000);
+    private final ServerReadiness readiness = new ServerReadiness(SELF, catalog);
+
+    ServerReadinessTest() {
+        for (int n = 1; n <= 2; n++) {
+            catalog.submit(
+                    new Command.RegisterServer(
+                            new ServerId("s" + n),
+                            new UUID(3, n),
+                            1,
+                            "zone",
+                            new HostPort("host-" + n, 7000),
+                            new HostPort("host-" + n, 8000),
+                            List.of(
+                                    new Command.OfferedDevice(
+                                            new DeviceId(new UUID(4, n)), "/disk", 1L << 40))));
+        }
+    }
+
+    /** Creates a volume whose mirror on this server is out of sync. */
+    private void createBehind(String name) {
+        UUID request = new UUID(5, name.hashCode());
+        VolumeView view =
+                Answers.volume(
+                        catalog.submit(
+                                new Command.CreateVolume(
+                                        request, name, 1 << 20, 0, new VolumePolicy(2, 1))));
+        catalog.submit(new Command.AcquireLease(view.volume().id(), new Holder(OTHER, 1), false));
+        ExtentRow extent = view.extents().getFirst();
+        catalog.submit(
+                new Command.ChangeMembers(
+                        List.of(
+                                new Command.RemoveMember(
+                                        extent.id(), 1, extent.setVersion(), own(view)))));
+    }
+
+    private void catchUp(String name) {
+        VolumeView view = Answers.volume(catalog.ask(new Query.ShowVolume(name)));
+        ExtentRow extent = view.extents().getFirst();
+        catalog.submit(
+                new Command.ChangeMembers(
+                        List.of(
+                                new Command.AddMember(
+                                        extent.id(), 1, extent.setVersion(), own(view)))));
+    }
+
+    private static MirrorId own(VolumeView view) {
+        return view.locations().values().stream()
+                .filter(row -> row.server().equals(SELF))
+                .findFirst()
+                .orElseThrow()
+                .mirror();
+    }
+
+    @Test
+    void waitsOnlyForTheMirrorsThatWereBehindAtFirst() {
+        createBehind("db");
+        assertEquals(RESYNCING, readiness.check());
+        createBehind("later");
+        assertEquals(RESYNCING, readiness.check());
+        catchUp("db");
+        assertEquals(READY, readiness.check());
+    }
+
+    @Test
+    void doesNotWaitWhileThereIsNoServerToCopyFrom() {
+        createBehind("db");
+        catalog.submit(new Command.ExpireServer(OTHER, 1));
+        assertEquals(READY, readiness.check());
+        catalog.submit(new Command.ReturnServer(OTHER, 1));
+        assertEquals(RESYNCING, readiness.check());
+    }
+
+    @Test
+    void needsASessionOnlyUntilItIsReady() {
+        catalog.submit(new Command.ExpireServer(SELF, 1));
+        assertTrue(readiness.check().isPresent());
+        catalog.submit(new Command.ReturnServer(SELF, 1));
+        assertEquals(READY, readiness.check());
+        catalog.submit(new Command.ExpireServer(SELF, 1));
+        assertEquals(READY, readiness.check());
+    }
+
+    @Test
+    void aRefusedQueryIsNotTakenForSuccess() {
+        assertEquals(
+                Optional.of("cannot read the state of the mirrors: no server 'removed'"),
+                new ServerReadiness(new ServerId("removed"), catalog).check());
+    }
+}

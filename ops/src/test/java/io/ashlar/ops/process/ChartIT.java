@@ -1,0 +1,285 @@
+package io.ashlar.ops.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ashlar.ops.cli.OptionsPage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.constructor.SafeConstructor;
+
+/** Renders the Helm chart with the real {@code helm}, without a Kubernetes cluster. */
+class ChartIT {
+
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final Path HELM = Path.of("target", "kubernetes-tools", "bin", "helm");
+    private static final Path MANIFESTS = Path.of("kubernetes");
+    private static final Path CHART = MANIFESTS.resolve("chart");
+
+    private static final String DRIVER = "--set=metadata.addresses={m1:10801}";
+    private static final String CLUSTER =
+            "--set=mode=cluster,metadata.nodes={a,b,c},server.nodes={a,b,c}";
+    private static final String ALL_FEATURES =
+            "--values=" + Path.of("src", "test", "resources", "chart-values.yaml");
+    private static final String ALL_APIS =
+            "--api-versions="
+                    + String.join(
+                            ",",
+                            "snapshot.storage.k8s.io/v1/VolumeSnapshotClass",
+                            "groupsnapshot.storage.k8s.io/v1/VolumeGroupSnapshotClass",
+                            "storage.k8s.io/v1/VolumeAttributesClass",
+                            "cbt.storage.k8s.io/v1beta1/SnapshotMetadataService",
+                            "monitoring.coreos.com/v1/ServiceMonitor",
+                            "monitoring.coreos.com/v1/PrometheusRule");
+
+    @TempDir Path scratch;
+
+    @BeforeEach
+    void requireHelm() {
+        Program.requireFile(HELM, "run ops/kubernetes-test --fetch");
+    }
+
+    private static String[] helm(String command, String... options) {
+        return Stream.concat(
+                        Stream.of(HELM.toString(), command, CHART.toString()), Stream.of(options))
+                .toArray(String[]::new);
+    }
+
+    private static List<JsonNode> parse(String yaml) {
+        LoaderOptions strict = new LoaderOptions();
+        strict.setAllowDuplicateKeys(false);
+        ObjectMapper mapper = new ObjectMapper();
+        Iterable<Object> documents = new Yaml(new SafeConstructor(strict)).loadAll(yaml);
+        return StreamSupport.stream(documents.spliterator(), false)
+                .<JsonNode>map(mapper::valueToTree)
+                .toList();
+    }
+
+    private static List<JsonNode> render(String... options) {
+        return parse(Program.run(LIMIT, helm("template", options)));
+    }
+
+    private static JsonNode find(List<JsonNode> objects, String kind, String name) {
+        return objects.stream()
+                .filter(object -> object.path("kind").asText().equals(kind))
+                .filter(object -> object.at("/metadata/name").asText().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no " + kind + " " + name));
+    }
+
+    private static Set<String> kinds(List<JsonNode> objects) {
+        return objects.stream()
+                .map(object -> object.path("kind").asText())
+                .collect(Collectors.toSet());
+    }
+
+    private static List<JsonNode> pods(List<JsonNode> objects) {
+        return objects.stream()
+                .map(object -> object.at("/spec/template/spec"))
+                .filter(JsonNode::isObject)
+                .toList();
+    }
+
+    @Test
+    void bothModesPassLint() {
+        for (String values : List.of(DRIVER, CLUSTER)) {
+            String report = Program.run(LIMIT, helm("lint", "--strict", values));
+            assertTrue(report.contains("0 chart(s) failed"), report);
+        }
+    }
+
+    @Test
+    void thePlainManifestsAreCurrent() throws IOException {
+        Program.run(LIMIT, MANIFESTS.resolve("generate").toString(), scratch.toString());
+        List<Path> generated = manifests(scratch);
+        assertEquals(manifests(MANIFESTS), generated);
+        for (Path file : generated) {
+            assertEquals(
+                    Files.readString(scratch.resolve(file)),
+                    Files.readString(MANIFESTS.resolve(file)),
+                    file + " is stale: run ops/kubernetes/generate");
+        }
+    }
+
+    private static List<Path> manifests(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.map(directory::relativize)
+                    .filter(file -> file.toString().endsWith(".yaml") && !file.startsWith("chart"))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    @Test
+    void theChartAndTheImageHaveTheProjectsVersion() throws IOException {
+        JsonNode chart = parse(Files.readString(CHART.resolve("Chart.yaml"))).getFirst();
+        String version = chart.get("appVersion").asText();
+        assertEquals(version, chart.get("version").asText());
+        assertTrue(
+                Files.readString(Path.of("pom.xml"))
+                        .contains("<version>" + version + "</version>\n  </parent>"),
+                version);
+        assertTrue(
+                Files.readString(Path.of("image", "Containerfile"))
+                        .contains("ARG VERSION=" + version + "\n"),
+                version);
+    }
+
+    @Test
+    void optionalObjectsAreInstalledOnlyWhereTheirApisExist() {
+        String values = "--set=volumeAttributesClasses.slow.iops=500";
+        Set<String> optional = kinds(render(CLUSTER, values, ALL_APIS));
+        optional.removeAll(kinds(render(CLUSTER, values)));
+        assertEquals(
+                Set.of(
+                        "VolumeSnapshotClass",
+                        "VolumeGroupSnapshotClass",
+                        "VolumeAttributesClass",
+                        "ServiceMonitor",
+                        "PrometheusRule"),
+                optional);
+    }
+
+    @Test
+    void theRulesAreTheProjectsAlerts() throws IOException {
+        JsonNode alerts = parse(Files.readString(Path.of("metrics", "alerts.yaml"))).getFirst();
+        assertFalse(alerts.at("/groups/0/rules").isEmpty());
+        assertEquals(
+                alerts, find(render(CLUSTER, ALL_APIS), "PrometheusRule", "ashlar").get("spec"));
+    }
+
+    @Test
+    void ashlarAcceptsTheOptionsOfEveryContainer() throws IOException {
+        List<JsonNode> objects = render(ALL_FEATURES, ALL_APIS);
+        JsonNode files = find(objects, "ConfigMap", "ashlar-server").get("data");
+        Path options = scratch.resolve("pod.conf");
+        Files.writeString(options, files.get("ashlar-server-2.conf").asText());
+        assertEquals(
+                List.of(
+                        "name = second",
+                        "zone = rack-2",
+                        "device = /var/lib/ashlar/a",
+                        "device = /var/lib/ashlar/b=500GiB"),
+                Files.readAllLines(options));
+        List<String> started = new ArrayList<>();
+        for (JsonNode pod : pods(objects)) {
+            JsonNode container = pod.at("/containers/0");
+            String[] words =
+                    Stream.concat(
+                                    container.get("command").valueStream().skip(1),
+                                    container.get("args").valueStream())
+                            .map(word ->
+                                    word.asText()
+                                            .replace("/etc/ashlar/servers", scratch.toString())
+                                            .replace("$(POD_NAME)", "pod")
+                                            .replace("$(POD_IP)", "127.0.0.1"))
+                            .toArray(String[]::new);
+            OptionsPage.ashlar().parseArgs(words);
+            started.add(words[0]);
+        }
+        assertEquals(
+                List.of("csi", "csi", "metadata", "server"), started.stream().sorted().toList());
+    }
+
+    @Test
+    void everyContainerHasRequestsAndNoSecretIsWorldReadable() {
+        List<JsonNode> pods = pods(render(ALL_FEATURES, ALL_APIS));
+        List<JsonNode> secrets = new ArrayList<>();
+        for (JsonNode pod : pods) {
+            for (JsonNode container : pod.get("containers")) {
+                JsonNode requests = container.at("/resources/requests");
+                assertTrue(requests.has("cpu") && requests.has("memory"), container::toString);
+            }
+            JsonNode main = pod.at("/containers/0");
+            assertTrue(main.has("startupProbe"), main::toString);
+            secrets.addAll(pod.get("volumes").findValues("secret"));
+        }
+        // TLS for all four, master keys for the servers and the controller, and the sidecar's TLS.
+        assertEquals(7, secrets.size());
+        secrets.forEach(secret -> assertEquals(0440, secret.path("defaultMode").asInt()));
+    }
+
+    @Test
+    void addingAServerRestartsNoPod() {
+        List<JsonNode> grown = render(CLUSTER, "--set=server.nodes={a,b,c,d}");
+        assertEquals(4, find(grown, "StatefulSet", "ashlar-server").at("/spec/replicas").asInt());
+        assertEquals(templates(render(CLUSTER)), templates(grown));
+    }
+
+    private static List<JsonNode> templates(List<JsonNode> objects) {
+        return objects.stream().flatMap(object -> object.findValues("template").stream()).toList();
+    }
+
+    @Test
+    void largeNumbersKeepTheirDigits() {
+        JsonNode storageClass = find(render(ALL_FEATURES, ALL_APIS), "StorageClass", "ashlar");
+        assertEquals("1000000", storageClass.at("/parameters/iops").textValue());
+    }
+
+    /** The schema writes a value's path with slashes, and the templates with dots. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    driver  | mode=all                                  | mode
+                    driver  | mdoe=cluster                              | mdoe
+                    driver  | metadata.addresses={m1}                   | metadata.addresses
+                    driver  | metadata.addresses={m1:70000}             | metadata.addresses
+                    driver  | server.nodes={a}                          | server.nodes
+                    driver  | image.repository=ashlar:1                 | image.repository
+                    driver  | node.attach=iscsi                         | node.attach
+                    driver  | node.kubeletDir=var/lib                   | node.kubeletDir
+                    driver  | node.resources.requests.memory=1GB        | requests.memory
+                    driver  | storageClass.parameters.replicas=2        | replicas
+                    driver  | storageClass.parameters.mirrors=0         | parameters.mirrors
+                    driver  | storageClass.parameters.bandwidth=fast    | parameters.bandwidth
+                    driver  | storageClass.parameters.minCopies=4       | parameters.minCopies
+                    driver  | storageClass.parameters.encrypted=true    | masterKey.secretName
+                    driver  | volumeAttributesClasses.a.encrypted=true  | encrypted
+                    driver  | snapshotMetadata.enabled=true             | snapshotMetadata.secretName
+                    none    | mode=driver                               | metadata.addresses
+                    none    | mode=cluster,metadata.nodes={a}           | server.nodes
+                    cluster | metadata.addresses={m1:10801}             | metadata.addresses
+                    cluster | metadata.nodes={a,b}                      | metadata.nodes
+                    cluster | server.nodes={a,b,a}                      | server.nodes[2]
+                    cluster | server.nodes={a,b,10.0.0.3}               | server.nodes[2]
+                    cluster | server.nodes={a,b}                        | parameters.mirrors
+                    cluster | server.hostPath=/                         | server.hostPath
+                    cluster | server.options.resync=1MiB                | resync
+                    cluster | networkPolicy.enabled=true                | networkPolicy.nodeCIDRs
+                    all     | server.hostNetwork=true                   | server.hostNetwork
+                    all     | server.nodes[2].path=/var/lib/ashlar/server-b | server.nodes[2]
+                    all     | server.nodes[2].devices={../etc}          | server.nodes.2.devices
+                    all     | mode=cluster                              | SnapshotMetadataService
+                    """)
+    void aWrongValueIsRefusedByName(String base, String wrong, String named) {
+        String valid =
+                switch (base) {
+                    case "driver" -> DRIVER;
+                    case "cluster" -> CLUSTER;
+                    case "all" -> ALL_FEATURES;
+                    default -> "--set=mode=driver";
+                };
+        String error = Program.runToFailure(LIMIT, helm("template", valid, "--set=" + wrong));
+        assertTrue(error.replace('/', '.').contains(named), error);
+    }
+}

@@ -1,0 +1,63 @@
+package io.ashlar.ops.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Builds the image, and runs {@code ops/kubernetes-test}: the Helm chart on a real Kubernetes with
+ * three nodes. Logs are kept in {@code target/kubernetes-test}.
+ */
+@Tag("long")
+@Tag("exclusive")
+class KubernetesIT {
+
+    private static final Duration LIMIT = Duration.ofMinutes(30);
+
+    private static final List<String> SHORT_FORM =
+            List.of("manifests", "install", "examples", "pod-deletions-on-one-node");
+
+    private static final List<String> FULL_FORM_ONLY =
+            List.of(
+                    "upgrade",
+                    "readable-master-key",
+                    "unreachable-metadata",
+                    "pod-deletions",
+                    "growth-and-raw-block",
+                    "claim-to-pod",
+                    "reinstall",
+                    "no-nbd-module");
+
+    @Test
+    void theChartServesPodsThroughRestarts() {
+        Program.require(
+                "root".equals(System.getProperty("user.name")),
+                "only root can run a Kubernetes node");
+        Program.require("mmdebstrap", "mmdebstrap");
+        Program.require("umoci", "umoci");
+        Program.require("containerd", "containerd");
+        Program.requireFile(
+                Path.of("target", "kubernetes-tools", "fetched"),
+                "Kubernetes: run ops/kubernetes-test --fetch");
+        Program.run(LIMIT, Path.of("image", "build").toAbsolutePath().toString());
+
+        List<String> scenarios = new ArrayList<>(SHORT_FORM);
+        scenarios.addAll(TestForm.choose(List.of(), FULL_FORM_ONLY));
+        List<String> command = new ArrayList<>(scenarios);
+        command.addFirst(Path.of("kubernetes-test").toAbsolutePath().toString());
+        String printed = Program.run(LIMIT, command.toArray(String[]::new));
+        System.out.println(printed);
+        assertEquals(
+                scenarios,
+                printed.lines()
+                        .filter(line -> line.contains(" passed in "))
+                        .map(line -> line.substring(0, line.indexOf(' ')))
+                        .toList(),
+                printed);
+    }
+}
