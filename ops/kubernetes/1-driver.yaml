@@ -1,10 +1,20 @@
-# Registers the CSI driver with Kubernetes, with its namespace and configuration.
+# Generated from the Helm chart by ops/kubernetes/generate.
+# Replace the addresses in ASHLAR_METADATA with your own.
 apiVersion: v1
 kind: Namespace
 metadata:
   name: ashlar
   labels:
     pod-security.kubernetes.io/enforce: privileged # the node plugin mounts volumes for other pods
+---
+# The addresses of the metadata peers.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: ashlar
+  namespace: "ashlar"
+data:
+  ASHLAR_METADATA: "metadata-1:10801,metadata-2:10801,metadata-3:10801"
 ---
 apiVersion: storage.k8s.io/v1
 kind: CSIDriver
@@ -14,13 +24,5 @@ spec:
   attachRequired: true
   podInfoOnMount: false
   fsGroupPolicy: File
+  storageCapacity: false
   volumeLifecycleModes: [Persistent]
----
-# The addresses of the metadata peers. Replace them with your own.
-apiVersion: v1
-kind: ConfigMap
-metadata:
-  name: ashlar
-  namespace: ashlar
-data:
-  ASHLAR_METADATA: metadata-1:7100,metadata-2:7100,metadata-3:7100

@@ -1,9 +1,15 @@
-# The controller plugin, one per cluster: the driver and the standard CSI sidecars that call it.
+# Generated from the Helm chart by ops/kubernetes/generate.
+# Replace the image localhost/ashlar with your own.
+# The permissions of the controller's sidecars. Ashlar itself does not use the Kubernetes API.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: ashlar-controller
-  namespace: ashlar
+  namespace: "ashlar"
+  labels:
+    app: ashlar-controller
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/component: controller
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -12,13 +18,13 @@ metadata:
 rules:
   - apiGroups: [""]
     resources: [persistentvolumes]
-    verbs: [get, list, watch, create, delete, patch, update]
+    verbs: [get, list, watch, create, patch, delete]
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
-    verbs: [get, list, watch, update, patch]
+    verbs: [get, list, watch, update]
   - apiGroups: [""]
     resources: [persistentvolumeclaims/status]
-    verbs: [update, patch]
+    verbs: [patch]
   - apiGroups: [""]
     resources: [nodes, pods]
     verbs: [get, list, watch]
@@ -30,22 +36,31 @@ rules:
     verbs: [get, list, watch]
   - apiGroups: [storage.k8s.io]
     resources: [volumeattachments]
-    verbs: [get, list, watch, patch, update]
+    verbs: [get, list, watch, patch]
   - apiGroups: [storage.k8s.io]
     resources: [volumeattachments/status]
     verbs: [patch]
   - apiGroups: [snapshot.storage.k8s.io]
-    resources: [volumesnapshotclasses, volumesnapshots]
+    resources: [volumesnapshotclasses]
     verbs: [get, list, watch]
+  - apiGroups: [snapshot.storage.k8s.io]
+    resources: [volumesnapshots]
+    verbs: [get, list, watch, update]
   - apiGroups: [snapshot.storage.k8s.io]
     resources: [volumesnapshotcontents]
     verbs: [get, list, watch, update, patch]
   - apiGroups: [snapshot.storage.k8s.io]
     resources: [volumesnapshotcontents/status]
     verbs: [update, patch]
-  - apiGroups: [coordination.k8s.io]
-    resources: [leases]
-    verbs: [get, list, watch, create, update, patch, delete]
+  - apiGroups: [groupsnapshot.storage.k8s.io]
+    resources: [volumegroupsnapshotclasses]
+    verbs: [get, list, watch]
+  - apiGroups: [groupsnapshot.storage.k8s.io]
+    resources: [volumegroupsnapshotcontents]
+    verbs: [get, list, watch, update, patch]
+  - apiGroups: [groupsnapshot.storage.k8s.io]
+    resources: [volumegroupsnapshotcontents/status]
+    verbs: [update, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -54,17 +69,54 @@ metadata:
 subjects:
   - kind: ServiceAccount
     name: ashlar-controller
-    namespace: ashlar
+    namespace: "ashlar"
 roleRef:
   kind: ClusterRole
   name: ashlar-controller
   apiGroup: rbac.authorization.k8s.io
 ---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: ashlar-controller
+  namespace: "ashlar"
+  labels:
+    app: ashlar-controller
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/component: controller
+rules:
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    verbs: [get, list, watch, create, update, delete]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: ashlar-controller
+  namespace: "ashlar"
+  labels:
+    app: ashlar-controller
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/component: controller
+subjects:
+  - kind: ServiceAccount
+    name: ashlar-controller
+    namespace: "ashlar"
+roleRef:
+  kind: Role
+  name: ashlar-controller
+  apiGroup: rbac.authorization.k8s.io
+---
+# The controller plugin, one per cluster: the driver and the standard CSI sidecars that call it.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: ashlar-controller
-  namespace: ashlar
+  namespace: "ashlar"
+  labels:
+    app: ashlar-controller
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/component: controller
 spec:
   replicas: 1
   strategy:
@@ -76,40 +128,121 @@ spec:
     metadata:
       labels:
         app: ashlar-controller
+        app.kubernetes.io/name: ashlar
+        app.kubernetes.io/component: controller
+      annotations:
+        kubectl.kubernetes.io/default-container: driver
     spec:
       serviceAccountName: ashlar-controller
+      enableServiceLinks: false
+      priorityClassName: "system-cluster-critical"
+      securityContext:
+        runAsUser: 10800
+        runAsGroup: 10800
+        fsGroup: 10800
+        seccompProfile:
+          type: RuntimeDefault
       containers:
         - name: driver
-          image: registry.example/ashlar:latest # your own image with the Ashlar package
-          command: [ashlar, csi]
-          args: [--mode=controller, "--endpoint=unix:///csi/csi.sock"]
+          image: "localhost/ashlar:0.1.0-SNAPSHOT"
+          imagePullPolicy: IfNotPresent
           envFrom:
             - configMapRef:
                 name: ashlar
+          terminationMessagePolicy: FallbackToLogsOnError
+          resources:
+            requests:
+              cpu: 100m
+              memory: 192Mi
+          command: [ashlar, csi]
+          args:
+            - --mode=controller
+            - --endpoint=unix:///csi/csi.sock
+            - --ready-file=/tmp/ready
+          startupProbe:
+            exec:
+              command: [test, -e, /tmp/ready]
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 150
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
           volumeMounts:
             - name: socket
               mountPath: /csi
         - name: provisioner
-          image: registry.k8s.io/sig-storage/csi-provisioner:v5.3.0
-          args: [--csi-address=/csi/csi.sock, --leader-election, --default-fstype=ext4, --timeout=60s]
+          image: "registry.k8s.io/sig-storage/csi-provisioner:v6.3.0"
+          imagePullPolicy: IfNotPresent
+          args:
+            - --csi-address=/csi/csi.sock
+            - --timeout=60s
+            - --leader-election
+            - --default-fstype=ext4
+          resources:
+            requests:
+              cpu: 10m
+              memory: 32Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
           volumeMounts:
             - name: socket
               mountPath: /csi
         - name: attacher
-          image: registry.k8s.io/sig-storage/csi-attacher:v4.9.0
-          args: [--csi-address=/csi/csi.sock, --leader-election, --timeout=60s]
+          image: "registry.k8s.io/sig-storage/csi-attacher:v4.12.0"
+          imagePullPolicy: IfNotPresent
+          args:
+            - --csi-address=/csi/csi.sock
+            - --timeout=60s
+            - --leader-election
+          resources:
+            requests:
+              cpu: 10m
+              memory: 32Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
           volumeMounts:
             - name: socket
               mountPath: /csi
         - name: resizer
-          image: registry.k8s.io/sig-storage/csi-resizer:v1.14.0
-          args: [--csi-address=/csi/csi.sock, --leader-election, --timeout=60s]
+          image: "registry.k8s.io/sig-storage/csi-resizer:v2.2.1"
+          imagePullPolicy: IfNotPresent
+          args:
+            - --csi-address=/csi/csi.sock
+            - --timeout=60s
+            - --leader-election
+            - --handle-volume-inuse-error=false
+          resources:
+            requests:
+              cpu: 10m
+              memory: 32Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
           volumeMounts:
             - name: socket
               mountPath: /csi
         - name: snapshotter
-          image: registry.k8s.io/sig-storage/csi-snapshotter:v8.3.0
-          args: [--csi-address=/csi/csi.sock, --leader-election, --timeout=60s]
+          image: "registry.k8s.io/sig-storage/csi-snapshotter:v8.6.0"
+          imagePullPolicy: IfNotPresent
+          args:
+            - --csi-address=/csi/csi.sock
+            - --timeout=60s
+            - --leader-election
+          resources:
+            requests:
+              cpu: 10m
+              memory: 32Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
           volumeMounts:
             - name: socket
               mountPath: /csi

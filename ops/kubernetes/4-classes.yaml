@@ -1,20 +1,13 @@
-# A storage class for volumes with three mirrors, and a snapshot class.
+# Generated from the Helm chart by ops/kubernetes/generate.
+# The snapshot class is in the directory snapshots.
 apiVersion: storage.k8s.io/v1
 kind: StorageClass
 metadata:
-  name: ashlar
+  name: "ashlar"
 provisioner: csi.ashlar.io
 parameters:
-  mirrors: "3"
   csi.storage.k8s.io/fstype: ext4
+  mirrors: "3"
 allowVolumeExpansion: true
 reclaimPolicy: Delete
 volumeBindingMode: Immediate
----
-# Requires the custom resource definitions of the Kubernetes snapshot controller.
-apiVersion: snapshot.storage.k8s.io/v1
-kind: VolumeSnapshotClass
-metadata:
-  name: ashlar
-driver: csi.ashlar.io
-deletionPolicy: Delete

@@ -1,0 +1,214 @@
+{{/*
+Objects have fixed names, because a Kubernetes cluster can have only one driver named csi.ashlar.io.
+*/}}
+
+{{/* The labels of a component. Selectors use only 'app'. Argument: the component's name. */}}
+{{- define "ashlar.labels" -}}
+app: ashlar-{{ . }}
+app.kubernetes.io/name: ashlar
+app.kubernetes.io/component: {{ . }}
+{{- end }}
+
+{{/* The metadata of a component's namespaced object. Arguments: the root context and the component's name. */}}
+{{- define "ashlar.objectMeta" -}}
+name: ashlar-{{ index . 1 }}
+namespace: {{ (index . 0).Release.Namespace | quote }}
+labels:
+  {{- include "ashlar.labels" (index . 1) | nindent 2 }}
+{{- end }}
+
+{{- define "ashlar.image" -}}
+image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+{{- end }}
+
+{{/* A value as text. Helm reads numbers as floats, and would print a million as 1e+06. */}}
+{{- define "ashlar.text" -}}
+{{ kindIs "float64" . | ternary (int64 .) . }}
+{{- end }}
+
+{{/* The parameters of a class, which must be strings. */}}
+{{- define "ashlar.parameters" -}}
+{{- range $name, $value := . }}
+{{ $name }}: {{ include "ashlar.text" $value | quote }}
+{{- end }}
+{{- end }}
+
+{{/* The metadata peers of mode cluster, as a JSON list of {name, node, path, address}. */}}
+{{- define "ashlar.peers" -}}
+{{- $peers := list }}
+{{- range $i, $node := .Values.metadata.nodes }}
+  {{- $name := printf "ashlar-metadata-%d" $i }}
+  {{- $peers = append $peers (dict
+        "name" $name
+        "node" $node
+        "path" (printf "%s/metadata-%d" $.Values.metadata.hostPath $i | clean)
+        "address" (printf "%s.ashlar-metadata.%s.svc.%s:10801" $name $.Release.Namespace $.Values.clusterDomain)) }}
+{{- end }}
+{{- toJson $peers }}
+{{- end }}
+
+{{/* The entries of server.nodes with their defaults, as a JSON list of {name, node, path, zone, devices}. */}}
+{{- define "ashlar.servers" -}}
+{{- $servers := list }}
+{{- range .Values.server.nodes }}
+  {{- $entry := kindIs "string" . | ternary (dict "node" .) . }}
+  {{- $name := $entry.name | default (replace "." "-" $entry.node) }}
+  {{- $servers = append $servers (dict
+        "name" $name
+        "node" $entry.node
+        "path" ($entry.path | default (printf "%s/server-%s" $.Values.server.hostPath $name) | clean)
+        "zone" ($entry.zone | default $entry.node)
+        "devices" ($entry.devices | default list)) }}
+{{- end }}
+{{- toJson $servers }}
+{{- end }}
+
+{{/* The environment of all Ashlar containers: the data of the ConfigMap 'ashlar'. */}}
+{{- define "ashlar.environment" -}}
+{{- $addresses := .Values.metadata.addresses }}
+{{- range include "ashlar.peers" . | fromJsonArray }}
+  {{- $addresses = append $addresses .address }}
+{{- end -}}
+ASHLAR_METADATA: {{ join "," $addresses | quote }}
+{{- if .Values.tls.secretName }}
+ASHLAR_TLS: /etc/ashlar/tls
+{{- end }}
+{{- end }}
+
+{{/*
+A pod's labels and annotations. The checksum restarts the pod when the ConfigMap changes.
+Arguments: the root context, the component's name, and its main container.
+*/}}
+{{- define "ashlar.podMeta" -}}
+{{- $root := index . 0 -}}
+labels:
+  {{- include "ashlar.labels" (index . 1) | nindent 2 }}
+annotations:
+  kubectl.kubernetes.io/default-container: {{ index . 2 }}
+  checksum/environment: {{ include "ashlar.environment" $root | sha256sum | quote }}
+  {{- with (get $root.Values (index . 1)).podAnnotations }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
+{{- end }}
+
+{{/* The settings that all pods have. Arguments: the root context and the component's values. */}}
+{{- define "ashlar.podSettings" -}}
+{{- $values := index . 1 -}}
+enableServiceLinks: false
+{{- with $values.priorityClassName }}
+priorityClassName: {{ . | quote }}
+{{- end }}
+{{- with $values.nodeSelector }}
+nodeSelector:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with $values.tolerations }}
+tolerations:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with (index . 0).Values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ . | quote }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* The image's user. fsGroup lets it read Secrets of mode 0440; it does not apply to host paths. */}}
+{{- define "ashlar.podUser" -}}
+securityContext:
+  runAsUser: 10800
+  runAsGroup: 10800
+  fsGroup: 10800
+  seccompProfile:
+    type: RuntimeDefault
+{{- end }}
+
+{{- define "ashlar.unprivileged" -}}
+securityContext:
+  allowPrivilegeEscalation: false
+  capabilities:
+    drop: [ALL]
+{{- end }}
+
+{{/* The settings that all Ashlar containers have. Arguments: the root context and the component's values. */}}
+{{- define "ashlar.container" -}}
+{{ include "ashlar.image" (index . 0) }}
+envFrom:
+  - configMapRef:
+      name: ashlar
+terminationMessagePolicy: FallbackToLogsOnError
+resources:
+  {{- toYaml (index . 1).resources | nindent 2 }}
+{{- end }}
+
+{{/* An entry of 'env' from a field of the pod. Arguments: the variable and the field. */}}
+{{- define "ashlar.fieldVariable" -}}
+- name: {{ index . 0 }}
+  valueFrom:
+    fieldRef:
+      fieldPath: {{ index . 1 }}
+{{- end }}
+
+{{/* The driver writes this file once it accepts calls. A restarted container starts without it. */}}
+{{- define "ashlar.driverProbe" -}}
+startupProbe:
+  exec:
+    command: [test, -e, /tmp/ready]
+  periodSeconds: 2
+  timeoutSeconds: 5
+  failureThreshold: 150
+{{- end }}
+
+{{- define "ashlar.tlsMount" -}}
+- name: tls
+  mountPath: /etc/ashlar/tls
+  readOnly: true
+{{- end }}
+
+{{- define "ashlar.tlsVolume" -}}
+- name: tls
+  secret:
+    secretName: {{ .Values.tls.secretName | quote }}
+    defaultMode: 288 # 0440
+    items:
+      - {key: tls.crt, path: cert.pem}
+      - {key: tls.key, path: key.pem}
+      - {key: ca.crt, path: ca.pem}
+{{- end }}
+
+{{- define "ashlar.masterKeyMount" -}}
+- name: master-key
+  mountPath: /etc/ashlar/keys
+  readOnly: true
+{{- end }}
+
+{{- define "ashlar.masterKeyVolume" -}}
+- name: master-key
+  secret:
+    secretName: {{ .Values.masterKey.secretName | quote }}
+    defaultMode: 288 # 0440: Ashlar refuses a world-readable key file
+    items:
+      - {key: {{ .Values.masterKey.key | quote }}, path: master.keys}
+{{- end }}
+
+{{/* A sidecar of the controller. Arguments: the root context, its key in sidecars.images, and further flags. */}}
+{{- define "ashlar.sidecar" -}}
+{{- $values := (index . 0).Values -}}
+- name: {{ kebabcase (index . 1) }}
+  image: {{ get $values.sidecars.images (index . 1) | quote }}
+  imagePullPolicy: {{ $values.image.pullPolicy }}
+  args:
+    - --csi-address=/csi/csi.sock
+    - --timeout={{ $values.sidecars.timeout }}
+    {{- range index . 2 }}
+    - {{ . }}
+    {{- end }}
+  resources:
+    {{- toYaml $values.sidecars.resources | nindent 4 }}
+  {{- include "ashlar.unprivileged" . | nindent 2 }}
+  volumeMounts:
+    - name: socket
+      mountPath: /csi
+{{- end }}

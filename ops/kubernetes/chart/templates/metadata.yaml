@@ -1,0 +1,53 @@
+{{- define "ashlar.metadataPod" -}}
+{{- $peers := list }}
+{{- range include "ashlar.peers" . | fromJsonArray }}
+  {{- $peers = append $peers (printf "%s@%s" .name .address) }}
+{{- end -}}
+metadata:
+  {{- include "ashlar.podMeta" (list . "metadata" "metadata") | nindent 2 }}
+spec:
+  {{- include "ashlar.podSettings" (list . .Values.metadata) | nindent 2 }}
+  {{- include "ashlar.podUser" . | nindent 2 }}
+  automountServiceAccountToken: false
+  initContainers:
+    {{- include "ashlar.ownerContainer" . | nindent 4 }}
+  containers:
+    - name: metadata
+      {{- include "ashlar.container" (list . .Values.metadata) | nindent 6 }}
+      command: [ashlar, metadata]
+      args:
+        - --id=$(POD_NAME)
+        - --peers={{ join "," $peers }}
+        - --listen=0.0.0.0:10801
+        - --dir=/var/lib/ashlar/metadata
+        - --metrics=0.0.0.0:9500
+      env:
+        {{- include "ashlar.fieldVariable" (list "POD_NAME" "metadata.name") | nindent 8 }}
+        {{- with .Values.metadata.javaOptions }}
+        - {name: ASHLAR_DAEMON_JAVA_OPTS, value: {{ quote . }}}
+        {{- end }}
+      ports:
+        - {name: raft, containerPort: 10801}
+        - {name: metrics, containerPort: 9500}
+      {{- include "ashlar.daemonProbes" . | nindent 6 }}
+      {{- include "ashlar.unprivileged" . | nindent 6 }}
+      volumeMounts:
+        - name: data
+          mountPath: /var/lib/ashlar
+        {{- if .Values.tls.secretName }}
+        {{- include "ashlar.tlsMount" . | nindent 8 }}
+        {{- end }}
+  {{- if .Values.tls.secretName }}
+  volumes:
+    {{- include "ashlar.tlsVolume" . | nindent 4 }}
+  {{- end }}
+{{- end }}
+
+{{- if eq .Values.mode "cluster" }}
+{{- include "ashlar.daemons" (dict
+      "root" .
+      "component" "metadata"
+      "daemons" (include "ashlar.peers" . | fromJsonArray)
+      "ports" (dict "raft" 10801 "metrics" 9500)
+      "pod" (include "ashlar.metadataPod" .)) }}
+{{- end }}

@@ -1,0 +1,140 @@
+{{- $kubelet := clean .Values.node.kubeletDir }}
+{{- $fuse := eq .Values.node.attach "fuse" }}
+{{- $modprobe := and (not $fuse) .Values.node.loadModule -}}
+# The node plugin, on every node. It mounts volumes for other pods, so it needs the host's devices
+# and bidirectional mount propagation.
+apiVersion: apps/v1
+kind: DaemonSet
+metadata:
+  {{- include "ashlar.objectMeta" (list . "node") | nindent 2 }}
+spec:
+  updateStrategy:
+    type: RollingUpdate
+    rollingUpdate:
+      maxUnavailable: 1
+  selector:
+    matchLabels:
+      app: ashlar-node
+  template:
+    metadata:
+      {{- include "ashlar.podMeta" (list . "node" "driver") | nindent 6 }}
+    spec:
+      hostNetwork: true # connections to volumes outlive the pod
+      dnsPolicy: ClusterFirstWithHostNet
+      {{- if $fuse }}
+      hostPID: true # so do the storage daemons
+      {{- end }}
+      automountServiceAccountToken: false
+      {{- include "ashlar.podSettings" (list . .Values.node) | nindent 6 }}
+      securityContext:
+        runAsUser: 0
+        runAsGroup: 0
+      {{- if $modprobe }}
+      initContainers:
+        # A failure must not stop the plugin, which reports a missing module on each pod that needs it.
+        - name: load-module
+          {{- include "ashlar.image" . | nindent 10 }}
+          command: [sh, -c, modprobe nbd || true]
+          securityContext:
+            privileged: true
+          volumeMounts:
+            - name: modules
+              mountPath: /lib/modules
+              readOnly: true
+      {{- end }}
+      containers:
+        - name: driver
+          {{- include "ashlar.container" (list . .Values.node) | nindent 10 }}
+          command: [ashlar, csi]
+          args:
+            - --mode=node
+            - --endpoint=unix:///csi/csi.sock
+            - --ready-file=/tmp/ready
+            - --node=$(NODE)
+            {{- if $fuse }}
+            - --attach=fuse
+            - --cgroup-root=/host/cgroup
+            {{- end }}
+            {{- with .Values.node.maxVolumes }}
+            - --max-volumes={{ int . }}
+            {{- end }}
+            {{- if .Values.topology.enabled }}
+            - --topology
+            {{- end }}
+          env:
+            {{- include "ashlar.fieldVariable" (list "NODE" "spec.nodeName") | nindent 12 }}
+            {{- with .Values.node.javaOptions }}
+            - {name: ASHLAR_JAVA_OPTS, value: {{ quote . }}}
+            {{- end }}
+          {{- include "ashlar.driverProbe" . | nindent 10 }}
+          securityContext:
+            privileged: true
+          volumeMounts:
+            - name: socket
+              mountPath: /csi
+            - name: kubelet
+              mountPath: {{ $kubelet }}
+              mountPropagation: Bidirectional
+            - name: devices
+              mountPath: /dev
+            - name: state
+              mountPath: /run/ashlar/csi
+              mountPropagation: Bidirectional
+            {{- if $fuse }}
+            - name: cgroups
+              mountPath: /host/cgroup
+            {{- end }}
+            {{- if .Values.tls.secretName }}
+            {{- include "ashlar.tlsMount" . | nindent 12 }}
+            {{- end }}
+        - name: registrar
+          image: {{ .Values.sidecars.images.registrar | quote }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          args:
+            - --csi-address=/csi/csi.sock
+            - --timeout={{ .Values.sidecars.timeout }}
+            - --kubelet-registration-path={{ $kubelet }}/plugins/csi.ashlar.io/csi.sock
+          resources:
+            {{- toYaml .Values.sidecars.resources | nindent 12 }}
+          securityContext:
+            privileged: true # with SELinux, only a privileged container may use the driver's socket
+          volumeMounts:
+            - name: socket
+              mountPath: /csi
+            - name: registration
+              mountPath: /registration
+      volumes:
+        - name: socket
+          hostPath:
+            path: {{ $kubelet }}/plugins/csi.ashlar.io
+            type: DirectoryOrCreate
+        - name: registration
+          hostPath:
+            path: {{ $kubelet }}/plugins_registry
+            type: Directory
+        - name: kubelet
+          hostPath:
+            path: {{ $kubelet }}
+            type: Directory
+        - name: devices
+          hostPath:
+            path: /dev
+            type: Directory
+        - name: state
+          hostPath:
+            path: /run/ashlar/csi
+            type: DirectoryOrCreate
+        {{- if $fuse }}
+        - name: cgroups
+          hostPath:
+            path: /sys/fs/cgroup
+            type: Directory
+        {{- end }}
+        {{- if $modprobe }}
+        - name: modules
+          hostPath:
+            path: /lib/modules
+        {{- end }}
+        {{- if .Values.tls.secretName }}
+        {{- include "ashlar.tlsVolume" . | nindent 8 }}
+        {{- end }}

@@ -1,0 +1,158 @@
+# driver:  only the CSI driver, for an Ashlar cluster outside Kubernetes. Set metadata.addresses.
+# cluster: the driver, the metadata peers and the servers. Set metadata.nodes and server.nodes.
+mode: driver
+
+image:
+  repository: localhost/ashlar
+  # Default: the chart's appVersion.
+  tag: ""
+  # Also applies to the sidecars.
+  pullPolicy: IfNotPresent
+  # The names of Secrets with registry credentials.
+  pullSecrets: []
+
+tls:
+  # A Secret with tls.crt, tls.key and ca.crt. Enables mutual TLS for all traffic except NBD.
+  secretName: ""
+
+masterKey:
+  # A Secret with a master key file, for storage classes with 'encrypted: true'.
+  secretName: ""
+  # The file's name in that Secret.
+  key: master.keys
+
+metadata:
+  # Mode driver: the HOST:PORT of each metadata peer.
+  addresses: []
+  # Mode cluster: the node of each peer, by its label kubernetes.io/hostname. Name 3 or 5 nodes, or 1 for a trial.
+  nodes: []
+  # Peer N keeps its data in the directory metadata-N below this path on its node.
+  hostPath: /var/lib/ashlar
+  javaOptions: ""
+  resources:
+    requests: {cpu: 100m, memory: 400Mi}
+  priorityClassName: system-cluster-critical
+  tolerations: []
+  podAnnotations: {}
+
+server:
+  # Mode cluster: one entry for each server. Add new entries at the end. An entry is a node's label
+  # kubernetes.io/hostname, or an object:
+  #   - node: worker-1
+  #     name: worker-1-b        # unique and permanent (default: the node, with '-' for '.')
+  #     zone: rack-1            # the failure domain (default: the node)
+  #     path: /mnt/ashlar       # the directory on the node (default: server-NAME below hostPath)
+  #     devices: [a, b=500GiB]  # subdirectories of path, one per disk, with an optional capacity (default: path itself)
+  nodes: []
+  hostPath: /var/lib/ashlar
+  # Options of 'ashlar server' for all servers, such as 'resync-rate: 100MiB'.
+  options: {}
+  # Uses the nodes' network instead of the pod network. Allows only one server per node.
+  hostNetwork: false
+  javaOptions: ""
+  # A memory limit would also limit the page cache.
+  resources:
+    requests: {cpu: 250m, memory: 1Gi}
+  priorityClassName: system-cluster-critical
+  tolerations: []
+  podAnnotations: {}
+
+# Allows an upgrade to restart servers or metadata peers while one of them is not ready.
+upgradeWhileDegraded: false
+
+controller:
+  javaOptions: ""
+  resources:
+    requests: {cpu: 100m, memory: 192Mi}
+  priorityClassName: system-cluster-critical
+  nodeSelector: {}
+  tolerations: []
+  podAnnotations: {}
+
+node:
+  # kernel: the kernel's NBD driver. fuse: qemu-storage-daemon and a loop device, for nodes without that driver.
+  attach: kernel
+  # Runs 'modprobe nbd' when the node plugin starts, with 'attach: kernel'.
+  loadModule: true
+  # The maximum number of volumes per node; 0 means no limit.
+  maxVolumes: 0
+  kubeletDir: /var/lib/kubelet
+  javaOptions: ""
+  resources:
+    requests: {cpu: 100m, memory: 192Mi}
+  priorityClassName: system-node-critical
+  nodeSelector: {}
+  tolerations:
+    - operator: Exists
+  podAnnotations: {}
+
+# Restricts pods with volumes to zones that have servers.
+topology:
+  enabled: false
+
+# Publishes the free space to the scheduler. Off by default, because volumes are thin.
+storageCapacity:
+  enabled: false
+
+# Reports abnormal volumes as events on their claims.
+healthMonitor:
+  enabled: false
+
+# Serves the changed blocks between snapshots to backup programs. Needs the SnapshotMetadataService CRD.
+snapshotMetadata:
+  enabled: false
+  # A Secret with tls.crt and tls.key, for the name ashlar-snapshot-metadata.NAMESPACE.
+  secretName: ""
+  # The CA of that certificate, as PEM: --set-file snapshotMetadata.caCert=ca.pem
+  caCert: ""
+  audience: csi.ashlar.io
+
+sidecars:
+  images:
+    provisioner: registry.k8s.io/sig-storage/csi-provisioner:v6.3.0
+    attacher: registry.k8s.io/sig-storage/csi-attacher:v4.12.0
+    resizer: registry.k8s.io/sig-storage/csi-resizer:v2.2.1
+    snapshotter: registry.k8s.io/sig-storage/csi-snapshotter:v8.6.0
+    registrar: registry.k8s.io/sig-storage/csi-node-driver-registrar:v2.17.0
+    healthMonitor: registry.k8s.io/sig-storage/csi-external-health-monitor-controller:v0.18.0
+    snapshotMetadata: registry.k8s.io/sig-storage/csi-snapshot-metadata:v1.1.0
+  # The time limit for a call to the driver.
+  timeout: 60s
+  resources:
+    requests: {cpu: 10m, memory: 32Mi}
+
+storageClass:
+  create: true
+  name: ashlar
+  # Makes it the class of claims that name none.
+  default: false
+  fsType: ext4
+  reclaimPolicy: Delete
+  volumeBindingMode: Immediate
+  mountOptions: []
+  parameters:
+    mirrors: 3
+
+# A VolumeSnapshotClass and a VolumeGroupSnapshotClass, each only if the cluster has its CRD.
+snapshotClass:
+  create: true
+  name: ashlar
+  deletionPolicy: Delete
+
+# VolumeAttributesClasses by name, if the cluster has that API. For example: {slow: {iops: 500}}
+volumeAttributesClasses: {}
+
+# Mode cluster: a ServiceMonitor and a PrometheusRule with the alerts, each only if the cluster has its CRD.
+monitoring:
+  enabled: true
+  interval: 30s
+  # The labels by which your Prometheus selects these objects.
+  labels: {}
+
+# Mode cluster: admits only Ashlar's own pods and the nodes to the daemons. The metrics ports stay open.
+networkPolicy:
+  enabled: false
+  # The addresses from which the nodes' host network reaches pods.
+  nodeCIDRs: []
+
+clusterDomain: cluster.local
