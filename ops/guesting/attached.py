@@ -24,7 +24,8 @@ OUTSIDE = "10.0.2.2"
 class Scenario:
     """Sabotage is what can be left out of a scenario, and how it then must fail."""
 
-    def __init__(self, function, options, sabotage):
+    def __init__(self, function, options, sabotage, slow):
+        self.slow = slow
         self.name = function.__name__.replace("_", "-")
         self.what = " ".join(function.__doc__.split())
         self.run, self.options, self.sabotage = function, options, sabotage
@@ -34,10 +35,10 @@ class Scenario:
         return "--netns" in self.options
 
 
-def scenario(*options, sabotage=None):
-    """On a cluster with these options of local-cluster."""
+def scenario(*options, sabotage=None, slow=False):
+    """On a cluster with these options of local-cluster. --quick leaves out a slow scenario."""
     def register(function):
-        made = Scenario(function, options, sabotage)
+        made = Scenario(function, options, sabotage, slow)
         SCENARIOS[made.name] = made
         return function
     return register

@@ -2,6 +2,7 @@
 initial file system with one program (init)."""
 
 import glob
+import importlib.util
 import lzma
 import os
 import pathlib
@@ -23,13 +24,16 @@ RELEASE = "trixie"
 BUSYBOX = KEPT / "usr" / "bin" / "busybox"
 FETCHED = KEPT / "fetched"
 # And what they need; ext4 is part of the kernel.
-MODULES = ("virtio_pci", "virtio_blk", "virtio_net", "nbd")
+MODULES = ("virtio_pci", "virtio_blk", "virtio_net", "nbd", "loop")
 
 
 def missing():
     """What has to be installed or fetched before a guest can run, or nothing."""
     if not shutil.which("qemu-system-x86_64"):
         return "qemu-system-x86_64 is missing: install the package qemu-system-x86"
+    grpc = importlib.util.find_spec("grpc")
+    if not grpc or not grpc.origin:  # without an origin, it is the directory ops/grpc
+        return "Python's gRPC is missing: install the package python3-grpcio"
     if not fetched():
         return "the guest's kernel is missing: run 'ops/guest-test --fetch'"
     return None

@@ -8,7 +8,7 @@ import time
 import urllib.parse
 from xml.etree import ElementTree
 
-from .processes import check
+from harness.processes import check
 
 NAME = "backups"
 REGION = "eu-test-1"

@@ -5,7 +5,7 @@ import os
 import pathlib
 import random
 
-from .processes import Process
+from harness.processes import Process
 
 LAUNCHER = pathlib.Path(__file__).resolve().parents[1] / "bin" / "ashlar"
 METADATA = "127.0.0.1:10601"

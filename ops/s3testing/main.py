@@ -10,9 +10,11 @@ import sys
 import tempfile
 import time
 
+from harness.conda import TARGET
+from harness.processes import Failed, check
+
 from . import servers
 from .cluster import Cluster
-from .processes import Failed, check
 from .scenarios import LARGE_MIB, SCENARIOS, Setup
 
 INSIDE = "ASHLAR_S3_TEST_NAMESPACE"
@@ -50,7 +52,7 @@ def main(description: str | None) -> None:
     parser = argparse.ArgumentParser(description=description,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--fetch", action="store_true")
-    parser.add_argument("--out", type=pathlib.Path, default=servers.INSTALLED.parent / "s3-test",
+    parser.add_argument("--out", type=pathlib.Path, default=TARGET / "s3-test",
                         help="the directory for the logs")
     parser.add_argument("scenarios", nargs="*", metavar="SCENARIO", help=", ".join(SCENARIOS))
     args = parser.parse_args()
@@ -59,9 +61,9 @@ def main(description: str | None) -> None:
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("s3-test: terminated"))
     try:
         if args.fetch:
-            servers.fetch()
+            servers.PROGRAMS.fetch()
             return
-        check(servers.is_fetched(), "the servers are missing: run ops/s3-test --fetch")
+        check(servers.PROGRAMS.is_fetched(), "the servers are missing: run ops/s3-test --fetch")
         enter_namespace()
         run(args.scenarios or list(SCENARIOS), args.out)
     except Failed as failure:

@@ -9,7 +9,7 @@ import re
 import threading
 import urllib.parse
 
-from .processes import check
+from harness.processes import check
 
 
 class Fault(enum.Enum):

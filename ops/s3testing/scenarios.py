@@ -4,9 +4,10 @@ import dataclasses
 import re
 from collections.abc import Callable
 
+from harness.processes import Process, check
+
 from .bucket import ACCESS_KEY, NAME, REGION, SECRET_KEY, Bucket
 from .cluster import MIB, Cluster
-from .processes import Process, check
 from .proxy import Fault, Proxy
 from .servers import Garage, Minio
 

@@ -2,30 +2,13 @@
 
 import os
 import pathlib
-import shutil
-import subprocess
+
+from harness.conda import Environment
+from harness.processes import Process
 
 from .bucket import ACCESS_KEY, NAME, REGION, SECRET_KEY, Bucket
-from .processes import Process, check
 
-PACKAGES = ["minio-server=2025.01.20.14.49.07", "garage=2.2.0"]
-INSTALLED = pathlib.Path(__file__).resolve().parents[1] / "target" / "s3-servers"
-FETCHED = INSTALLED / "fetched"
-
-
-def is_fetched() -> bool:
-    return FETCHED.exists() and FETCHED.read_text().split() == PACKAGES
-
-
-def fetch() -> None:
-    if is_fetched():
-        return
-    check(shutil.which("micromamba"),
-          "micromamba is missing: install it, to get MinIO and Garage from conda-forge")
-    shutil.rmtree(INSTALLED, ignore_errors=True)
-    command = ["micromamba", "create", "-q", "-y", "-p", str(INSTALLED), "-c", "conda-forge"]
-    check(subprocess.call(command + PACKAGES) == 0, f"micromamba cannot install {PACKAGES}")
-    FETCHED.write_text("\n".join(PACKAGES))
+PROGRAMS = Environment("s3-servers", "minio-server=2025.01.20.14.49.07", "garage=2.2.0")
 
 
 class Minio:
@@ -34,7 +17,7 @@ class Minio:
     def __init__(self, scratch: pathlib.Path, logs: pathlib.Path) -> None:
         self.bucket = Bucket(9001)
         self.process = Process(
-            [INSTALLED / "bin/minio", "server", "--address", f"127.0.0.1:{self.bucket.port}",
+            [PROGRAMS.bin / "minio", "server", "--address", f"127.0.0.1:{self.bucket.port}",
              scratch / "minio"], logs / "minio.log",
             {"PATH": os.environ["PATH"], "HOME": str(scratch), "MINIO_ROOT_USER": ACCESS_KEY,
              "MINIO_ROOT_PASSWORD": SECRET_KEY, "MINIO_SITE_REGION": REGION,
@@ -70,10 +53,10 @@ class Garage:
             api_bind_addr = "127.0.0.1:{self.bucket.port}"
             """)
         self._env = {"PATH": os.environ["PATH"], "GARAGE_CONFIG_FILE": str(config)}
-        self.process = Process([INSTALLED / "bin/garage", "server"], logs / "garage.log", self._env)
+        self.process = Process([PROGRAMS.bin / "garage", "server"], logs / "garage.log", self._env)
 
     def _command(self, *words: str) -> Process:
-        return Process([INSTALLED / "bin/garage", *words], self._log,
+        return Process([PROGRAMS.bin / "garage", *words], self._log,
                        {**self._env, "RUST_LOG": "off"})
 
     def create_bucket(self) -> None:

@@ -17,11 +17,11 @@ def check(condition: object, message: str) -> None:
         raise Failed(message)
 
 
-def await_true(what: str, condition: Callable[[], object]) -> None:
+def await_true(what: str, condition: Callable[[], object], interval: float = 0.05) -> None:
     deadline = time.monotonic() + LIMIT
     while not condition():
         check(time.monotonic() < deadline, f"not within {LIMIT} s: {what}")
-        time.sleep(0.05)
+        time.sleep(interval)
 
 
 class Process:

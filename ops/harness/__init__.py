@@ -1,0 +1,1 @@
+"""The modules that several test scripts in ops share."""

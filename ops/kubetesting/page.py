@@ -1,0 +1,17 @@
+"""Extracts the examples from the manual's page on Kubernetes."""
+
+import pathlib
+import re
+
+PAGE = pathlib.Path(__file__).resolve().parents[1] / "docs" / "kubernetes.md"
+
+
+def manifests() -> list[str]:
+    """Returns the YAML blocks that hold Kubernetes objects, in the page's order."""
+    blocks = re.findall(r"^```yaml\n(.*?)^```", PAGE.read_text(), re.M | re.S)
+    return [block for block in blocks if re.search(r"^apiVersion:", block, re.M)]
+
+
+def images() -> set[str]:
+    names = re.findall(r"\bimage: (\S+)", "".join(manifests()))
+    return {name if "/" in name else f"docker.io/library/{name}" for name in names}
