@@ -2,6 +2,6 @@
 
 The model, without I/O:   content, image, volume, capture, deck
 The system under test:    disk, cluster, commands, connection, csi
-The workload and faults:  client, operations (features), faults, rollbacks, composites (steps)
+The workload and faults:  client, operations, csi_operations, faults, rollbacks, composites (steps)
 The test harness:         main, scenario, load, task, checks, world, threads, journal, errors
 """

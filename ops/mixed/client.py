@@ -10,7 +10,8 @@ from .errors import Unavailable, Violation
 from .journal import Journal
 from .volume import Change, Volume
 
-REQUESTS = ["write", "zero", "trim", "fua", "flush", "read", "block status"]
+CHANGES = {"write": 6, "zero": 1, "trim": 1, "write of zeros": 1}  # with their weights
+REQUESTS = [*CHANGES, "fua", "flush", "read", "block status"]
 
 
 class Client:
@@ -102,7 +103,7 @@ class Client:
             for _ in range(rng.randrange(1, 8) if kind == "small" else 1):
                 new = self._place(connection, 32 << 10 if kind == "small" else 2 * MIB)
                 if all(new.stop <= old.start or old.stop <= new.start for _, old, _ in batch):
-                    batch.append((rng.choices(["write", "zero", "trim"], [6, 1, 1])[0], new,
+                    batch.append((rng.choices(list(CHANGES), list(CHANGES.values()))[0], new,
                                   rng.random() < 0.03))
             self._change(connection, batch)
 

@@ -17,6 +17,7 @@ SERVERS = [f"server-{i}" for i in range(1, 5)]
 DAEMONS = PEERS + SERVERS
 DUPLICATE = "duplicate"  # the machine for a second process with a server's identity
 DEVICE_BYTES = 192 * MIB
+DEVICE_CLASS = "ssd"
 
 
 def port(machine: str) -> int:
@@ -60,6 +61,7 @@ class Cluster:
         else:
             words = ["--metadata", METADATA, "server", "--name", name, "--zone", name,
                      "--device", f"{self.device(machine)}={DEVICE_BYTES}",
+                     "--device-class", DEVICE_CLASS,
                      "--peer", f"127.0.0.1:{port(machine)}",
                      "--nbd", f"127.0.0.1:{port(machine) + 1}",
                      "--master-key", str(self.key_files[0])]

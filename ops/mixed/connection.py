@@ -59,7 +59,7 @@ class Connection:
         """Returns the cookie for `reply`."""
         offset, length = change.sectors.start * SECTOR, len(change.sectors) * SECTOR
         flags = nbd.CMD_FLAG_FUA if change.fua else 0
-        if change.kind == "write":
+        if change.kind in ("write", "write of zeros"):
             data = nbd.Buffer.from_bytearray(bytearray(content(change.tag, change.sectors)))
             return self._send("pwrite", data, offset, flags=flags)
         if change.kind == "zero" and keep_allocated:

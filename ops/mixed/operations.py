@@ -210,7 +210,11 @@ def schedule(task: Task, volume: Volume) -> None:
 
 @operation()
 def clone(task: Task, origin: Volume) -> Volume:
-    source, name = _any_snapshot(task, origin), task.name("v")
+    return _clone_of(task, origin, _any_snapshot(task, origin))
+
+
+def _clone_of(task: Task, origin: Volume, source: str) -> Volume:
+    name = task.name("v")
     size = origin.snapshots[source].size + task.rng.choice([0, 0, _random_size(task, 2)])
     task.command("snapshot", "clone", f"{origin.name}@{source}", name, "--size", size,
                  *["--mirrors", "2"] * task.rng.randrange(2), done_if="ALREADY_EXISTS")
@@ -231,6 +235,17 @@ def delete_origin(task: Task, origin: Volume) -> None:
     copy = clone(task, origin)
     delete(task, origin)
     task.write(copy)
+
+
+@operation(exclusive=True)
+def flatten(task: Task, origin: Volume) -> None:
+    """Two clones share a snapshot of a deleted volume, until one of them is flattened."""
+    source = _any_snapshot(task, origin)
+    first, second = _clone_of(task, origin, source), _clone_of(task, origin, source)
+    delete(task, origin)
+    task.write(second)
+    task.command("volume", "flatten", first.name, "--no-wait")
+    task.write(first)
 
 
 @operation(exclusive=True)

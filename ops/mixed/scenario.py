@@ -5,7 +5,8 @@ import random
 import time
 from collections.abc import Sequence
 
-from . import checks, composites, faults, rollbacks  # noqa: F401 - they register their steps
+from . import (checks, composites, csi_operations, faults,  # noqa: F401 - they register steps
+               placement, rollbacks)
 from .client import REQUESTS
 from .deck import Deck
 from .errors import SetupError

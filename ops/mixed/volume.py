@@ -19,7 +19,7 @@ _CLOCK = itertools.count(1)  # orders the requests and replies of all volumes
 
 @dataclasses.dataclass(eq=False)
 class Change:
-    """A write, zero or trim. The time of a write's request is its tag."""
+    """A write, write of zeros, zero or trim. The time of a write's request is its tag."""
     kind: str
     sectors: range
     fua: bool = False
