@@ -1,1 +1,211 @@
-../kubernetes/chart/files/alerts.yaml
+# Alerts for Prometheus: `rule_files: [alerts.yaml]`. They expect the jobs of prometheus.yaml.
+# The `command` annotation of each alert names a command that shows the details.
+groups:
+- name: ashlar
+  rules:
+
+  # ---- data ----
+  - alert: AshlarVolumeUnavailable
+    expr: max(ashlar_cluster_volumes_unavailable) > 0
+    for: 30s
+    labels: {severity: critical}
+    annotations:
+      summary: "{{ $value }} volumes have no reachable in-sync mirror"
+      description: Their I/O is blocked. Restart the servers that hold the last in-sync mirrors.
+      command: ashlar volume list
+  - alert: AshlarWritesWait
+    expr: max(ashlar_cluster_volumes_below_min_copies) > 0
+    for: 30s
+    labels: {severity: critical}
+    annotations:
+      summary: "writes to {{ $value }} volumes wait, because too few copies are in sync"
+      description: >-
+        Reads continue. Bring back the missing mirrors, or lower the minimum with
+        `ashlar volume set NAME --min-copies N`.
+      command: ashlar explain
+  - alert: AshlarVolumeDegraded
+    expr: >-
+      max(ashlar_cluster_volumes_degraded)
+      - (max(ashlar_cluster_volumes_degraded_by_maintenance) or vector(0)) > 0
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $value }} volumes have fewer usable mirrors than configured"
+      description: >-
+        They are still available. If a server or device does not return within the grace period,
+        its mirrors are rebuilt on other devices that have enough free space.
+      command: ashlar status
+  - alert: AshlarRequestsFail
+    expr: sum by (volume) (increase(ashlar_volume_request_failures_total[5m])) > 0
+    for: 1m
+    labels: {severity: critical}
+    annotations:
+      summary: "clients of volume {{ $labels.volume }} get errors"
+      description: The most common cause is a full device.
+      command: "ashlar volume show {{ $labels.volume }}"
+  - alert: AshlarBlockUnreadable
+    # increase() misses events that a new process counted before its first scrape, as after a power cut.
+    expr: >-
+      sum(increase(ashlar_coordinator_blocks_unreadable_total[1h]) > 0
+      or (ashlar_coordinator_blocks_unreadable_total > 0
+      and on (instance) (time() - process_start_time_seconds < 3600)))
+    labels: {severity: critical}
+    annotations:
+      summary: blocks of a volume cannot be read on any mirror
+      description: The log of the volume's coordinator lists them. Reads fail until they are overwritten.
+      command: ashlar status
+  - alert: AshlarWritesLost
+    expr: >-
+      sum(increase(ashlar_coordinator_activations_lossy_total[1h]) > 0
+      or ashlar_coordinator_activations_lossy_total
+      > last_over_time(ashlar_coordinator_activations_lossy_total[1d] offset 1h)
+      or (ashlar_coordinator_activations_lossy_total > 0
+      and on (instance) (time() - process_start_time_seconds < 3600)))
+    labels: {severity: critical}
+    annotations:
+      summary: a volume may have lost writes that were acknowledged but not flushed
+      description: All its mirrors lost power, or an operator overrode its in-sync set.
+      command: ashlar volume list
+
+  # ---- disks ----
+  - alert: AshlarDeviceFull
+    expr: ashlar_device_free_bytes < 1048576
+    for: 10s
+    labels: {severity: critical}
+    annotations:
+      summary: "device {{ $labels.device }} of {{ $labels.instance }} is full"
+      description: >-
+        Writes to volumes with a mirror on it fail. Trim or delete volumes, add a device, or drain
+        the server.
+      command: ashlar server list
+  - alert: AshlarDeviceNearlyFull
+    expr: >-
+      ashlar_device_free_bytes / ashlar_device_capacity_bytes < 0.1
+      and ashlar_device_free_bytes >= 1048576
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "device {{ $labels.device }} of {{ $labels.instance }} has less than 10% free space"
+      command: ashlar server list
+  - alert: AshlarDeviceFailed
+    expr: ashlar_device_failed == 1
+    labels: {severity: warning}
+    annotations:
+      summary: "device {{ $labels.device }} of {{ $labels.instance }} has failed"
+      description: Its mirrors are rebuilt on other devices. Replace the disk.
+      command: ashlar server list
+  - alert: AshlarDeviceHangs
+    expr: ashlar_device_silent_seconds > 5
+    for: 10s
+    labels: {severity: warning}
+    annotations:
+      summary: "the disk of device {{ $labels.device }} of {{ $labels.instance }} does not answer"
+      command: ashlar server list
+  - alert: AshlarDeviceSlow
+    expr: ashlar_device_slow > 0
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "device {{ $labels.device }} of {{ $labels.instance }} is much slower than its class"
+      description: Reads avoid it, but writes wait for it. Check the disk, or drain the device.
+      command: ashlar explain
+  - alert: AshlarBadBlocks
+    expr: >-
+      increase(ashlar_device_scrub_bad_blocks_total[1h]) > 0
+      or increase(ashlar_coordinator_blocks_repaired_total[1h]) > 0
+      or ((ashlar_device_scrub_bad_blocks_total > 0 or ashlar_coordinator_blocks_repaired_total > 0)
+      and on (instance) (time() - process_start_time_seconds < 3600))
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $labels.instance }} found corrupt blocks on its disks"
+      description: They are repaired from other mirrors. Replace the disk if this happens again.
+      command: ashlar server list
+
+  # ---- servers ----
+  - alert: AshlarServerDown
+    expr: ashlar_server_alive == 0 unless on (server) ashlar_server_in_maintenance == 1
+    for: 30s
+    labels: {severity: warning}
+    annotations:
+      summary: "server {{ $labels.server }} is down, frozen or unreachable"
+      description: >-
+        Other servers have taken over its volumes. If it will not return, remove it.
+      command: ashlar server list
+  - alert: AshlarMaintenanceExpired
+    expr: max by (server) (ashlar_server_maintenance_expired) == 1
+    labels: {severity: warning}
+    annotations:
+      summary: "the maintenance mode of server {{ $labels.server }} has expired"
+      description: >-
+        If the server is down, its mirrors are rebuilt elsewhere after the grace period. End
+        maintenance mode, or enter it again.
+      command: ashlar server list
+  - alert: AshlarPeerUnreachable
+    expr: >-
+      ashlar_peer_links < ashlar_peer_links_wanted
+      and on(peer) label_replace(ashlar_server_alive == 1, "peer", "$1", "server", "(.+)")
+    for: 1m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $labels.instance }} cannot reach server {{ $labels.peer }}, which is alive"
+      description: Check the firewall, the server's address and the certificates.
+      command: ashlar server list
+  - alert: AshlarLinksRefused
+    expr: increase(ashlar_net_links_over_limit_total[10m]) > 0
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $labels.instance }} refuses connections from other servers, because it has too many"
+      description: >-
+        The limit suffices for all registered servers. Look for other programs that connect to
+        its peer port.
+      command: ashlar server list
+
+  # ---- backups ----
+  - alert: AshlarBackupOverdue
+    expr: max by (volume) (ashlar_backup_overdue) == 1
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "the scheduled backup of volume {{ $labels.volume }} is more than two periods old"
+      description: Its runs fail, take longer than the period, or wait for a runner.
+      command: ashlar backup schedules
+  - alert: AshlarBackupFailing
+    # Also finds a store that is never pruned, although its backups succeed.
+    expr: max by (volume) (ashlar_backup_failing) == 1
+    for: 1h
+    labels: {severity: warning}
+    annotations:
+      summary: "the backup schedule of volume {{ $labels.volume }} has reported an error for an hour"
+      command: ashlar backup schedules
+  - alert: AshlarNoRunner
+    expr: max(ashlar_cluster_runners_alive) == 0 and max(ashlar_cluster_backup_schedules) > 0
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: backups are scheduled, but no runner is alive
+      description: No scheduled backup is made until 'ashlar runner' is started.
+      command: ashlar backup schedules
+
+  # ---- the metadata group ----
+  - alert: AshlarMetadataNoLeader
+    expr: (sum(ashlar_metadata_leader) or vector(0)) == 0 and on() count(up{job="ashlar-metadata"})
+    for: 15s
+    labels: {severity: critical}
+    annotations:
+      summary: the metadata group has no leader
+      description: >-
+        Volumes with healthy mirrors keep serving I/O, but metadata changes and failovers are not
+        possible. Start a majority of the metadata peers.
+      command: ashlar status
+  - alert: AshlarMetadataPeerDown
+    # One metadata peer may be down with each machine whose server is down in maintenance mode.
+    expr: >-
+      up{job="ashlar-metadata"} == 0
+      unless on () count(up{job="ashlar-metadata"} == 0)
+      <= count(max by (server) (ashlar_server_alive == 0 and ashlar_server_in_maintenance == 1))
+    for: 1m
+    labels: {severity: warning}
+    annotations:
+      summary: "metadata peer {{ $labels.instance }} does not answer"
+      description: The group keeps working while a majority of its peers is up.
+      command: ashlar status
