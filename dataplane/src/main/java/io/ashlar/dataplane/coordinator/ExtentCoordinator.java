@@ -564,7 +564,7 @@ final class ExtentCoordinator implements Writes.Listener {
         if (phase == Phase.DOWN) {
             return;
         }
-        if (change instanceof Command.Activate activate) {
+        if (phase == Phase.TAKING_OVER && change instanceof Command.Activate activate) {
             activated(activate, result);
             return;
         }
@@ -580,6 +580,11 @@ final class ExtentCoordinator implements Writes.Listener {
         }
         if (stepDownIfRolledBack(state.row().flushed().seq())) {
             return;
+        }
+        if (change instanceof Command.Activate) {
+            state.required().stream()
+                    .filter(member -> member.ready() && !member.suspect())
+                    .forEach(this::sendRoster);
         }
         if (change instanceof Command.AddMember add) {
             MirrorSession added = state.session(add.mirror());
@@ -608,6 +613,16 @@ final class ExtentCoordinator implements Writes.Listener {
             return;
         }
         state.setRow(result.row().getFirst());
+        serve(activate);
+    }
+
+    /** Starts serving without the activation's answer. The in-sync set is fixed until it comes. */
+    private void serveUnconfirmed(Command.Activate activate) {
+        membership.await(activate);
+        serve(activate);
+    }
+
+    private void serve(Command.Activate activate) {
         phase = Phase.ACTIVE;
         writes.begin(takeover.end().seq() + 1);
         for (MirrorSession session : state.sessions()) {
@@ -617,7 +632,7 @@ final class ExtentCoordinator implements Writes.Listener {
                     && (activate.lossy() || !session.suspect())) {
                 session.trusted();
                 clearStaleBlocks(session, takeover.end());
-                state.send(session, new MirrorRequest.Member(state.roster()));
+                sendRoster(session);
             } else {
                 memberReconnected(session); // its session broke during the proposal
             }
@@ -635,6 +650,10 @@ final class ExtentCoordinator implements Writes.Listener {
         untilActive.clear();
         requests.forEach(Runnable::run);
         tick();
+    }
+
+    private void sendRoster(MirrorSession member) {
+        state.send(member, new MirrorRequest.Member(state.roster()));
     }
 
     /**
@@ -655,6 +674,7 @@ final class ExtentCoordinator implements Writes.Listener {
             case TAKING_OVER -> {
                 takeover.advance();
                 renewIf(!takeover.proposed());
+                takeover.overdueAndOptional().ifPresent(this::serveUnconfirmed);
             }
             case ACTIVE -> {
                 if (membership.allMustLeave()) {

@@ -89,6 +89,11 @@ final class Membership {
         return proposed != null;
     }
 
+    /** Holds back all other proposals until an activation that is in flight has been answered. */
+    void await(Command.Activate activate) {
+        proposed = activate;
+    }
+
     /** Proposes to add a target that is durable and has granted a read lease. */
     void add(MirrorSession target) {
         propose(

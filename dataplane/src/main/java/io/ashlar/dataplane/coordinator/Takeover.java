@@ -8,6 +8,7 @@ import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ExtentRow;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -30,6 +31,9 @@ import java.util.Set;
  *       {@code Activate}.
  * </ol>
  *
+ * <p>If the metadata group does not answer the proposal, an extent whose mirrors were all kept
+ * starts to serve without the answer (guarantee P9, hazard H37).
+ *
  * <p>A crash before the proposal commits is harmless. If the session with a kept mirror breaks, the
  * takeover restarts at step 1 in the same epoch. Before an unresponsive mirror is dropped from the
  * in-sync set, the kept mirrors must reply once more. They may have died while the takeover was
@@ -49,6 +53,9 @@ final class Takeover {
         PROMOTING,
         ACTIVATING
     }
+
+    /** How long clients wait for the answer to an activation that is not needed for safety. */
+    private static final long ACTIVATION_TIMEOUT = Duration.ofMillis(200).toNanos();
 
     private final ExtentState state;
     private Phase phase = Phase.FENCING;
@@ -89,6 +96,11 @@ final class Takeover {
     /** When rolling forward last made progress. */
     private long rolledAt;
 
+    /** The proposed activation. */
+    private Optional<Command.Activate> proposal = Optional.empty();
+
+    private long proposedAt;
+
     /** Members that the proposed activation drops. */
     private final Map<MirrorId, LeaveReason> leftBehind = new LinkedHashMap<>();
 
@@ -105,6 +117,31 @@ final class Takeover {
     /** Whether the activation has been proposed. */
     boolean proposed() {
         return phase == Phase.ACTIVATING;
+    }
+
+    /**
+     * Returns the proposed activation if its answer is overdue and the extent may serve without it.
+     *
+     * <p>An activation records which mirrors were dropped, that writes were lost, that the mirrors
+     * exist, and where a mirror that was not kept diverges. Nothing of that applies if every mirror
+     * of an existing extent is kept, and all have the same changes (H37).
+     */
+    Optional<Command.Activate> overdueAndOptional() {
+        ExtentRow row = state.row();
+        return proposal.filter(_ ->
+                state.now() - proposedAt > ACTIVATION_TIMEOUT
+                        && !lossy
+                        && !row.history().isEmpty()
+                        && end.epoch() < state.epoch
+                        && keep.size() == row.mirrors().size()
+                        && keep.stream().allMatch(this::upToDate));
+    }
+
+    private boolean upToDate(MirrorSession session) {
+        return session.ready()
+                && mayBeTrusted(session)
+                && session.stale().isEmpty()
+                && session.acked() == end.seq();
     }
 
     /** Fences members that have no session, and advances the current phase. */
@@ -355,14 +392,17 @@ final class Takeover {
                 leftBehind.put(session.mirror(), whyLeft(session));
             }
         }
-        state.port.propose(
+        Command.Activate activate =
                 new Command.Activate(
                         state.extent(),
                         state.epoch,
                         state.row().setVersion(),
                         kept,
                         firstSeq,
-                        lossy));
+                        lossy);
+        proposal = Optional.of(activate);
+        proposedAt = state.now();
+        state.port.propose(activate);
     }
 
     private LeaveReason whyLeft(MirrorSession session) {

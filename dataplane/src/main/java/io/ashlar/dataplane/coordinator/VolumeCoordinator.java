@@ -459,6 +459,7 @@ public final class VolumeCoordinator {
                 extent.tick();
             }
         }
+        serveIfReady();
         if (port.now() - probedAt >= timing.probeEvery()) {
             probedAt = port.now();
             nextInTurn().probe(); // a deleted mirror does not announce itself

@@ -3,7 +3,10 @@ package io.ashlar.dataplane.lease;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.forward.Route;
 import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.Lease;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Hands a volume over to another server, the successor, while the local coordinator keeps serving
@@ -18,17 +21,34 @@ import java.time.Duration;
  *   <li>When the successor is serving, the local attachments are ended, and their clients fail over
  *       to the successor.
  * </ol>
+ *
+ * <p>The successor needs the metadata group in step 2. While that group is unavailable, the local
+ * coordinator keeps serving and step 2 is repeated (guarantee P9).
  */
 final class Handover {
 
     /** How long to wait for the successor after the epoch has ended, before clients fail over. */
     private static final Duration SUCCESSOR_TIMEOUT = Duration.ofMillis(1500);
 
+    /** How often the successor may fail to take the volume although the metadata group answers. */
+    private static final int MAX_FAILURES = 3;
+
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
+
+    private enum Phase {
+        RELEASING,
+        CONTACTING,
+        BETWEEN_ATTEMPTS,
+        FINISHED
+    }
+
     private final LeaseContext context;
     private final ServedEpoch epoch;
     private final ServerId successor;
     private final Runnable onFinish;
-    private boolean finished;
+    private Phase phase = Phase.RELEASING;
+    private int failures;
+    private boolean epochEnded;
     private boolean succeeded;
 
     /** Prepares a handover. {@code onFinish} runs once, before the clients fail over. */
@@ -48,14 +68,44 @@ final class Handover {
         return succeeded;
     }
 
+    /**
+     * Whether the lease is the successor's. The local coordinator then serves until it is fenced,
+     * because the successor may not have received the grant yet.
+     */
+    boolean expects(Lease lease) {
+        return lease.holder().map(Holder::server).equals(Optional.of(successor));
+    }
+
     void begin() {
         context.release(epoch.volume(), epoch.number(), this::contactSuccessor);
     }
 
     private void contactSuccessor() {
-        if (!finished) { // else another server has taken over
-            Reply<Route> reply = Reply.of(this::opened, (_, _) -> finish());
+        if (phase == Phase.RELEASING || phase == Phase.BETWEEN_ATTEMPTS) {
+            phase = Phase.CONTACTING;
+            Reply<Route> reply = Reply.of(this::opened, (_, _) -> notOpened());
             context.forwarder().open(epoch.volume(), epoch.name(), successor, reply);
+        }
+    }
+
+    private void notOpened() {
+        if (epochEnded) {
+            finish();
+        } else if (phase == Phase.CONTACTING) {
+            phase = Phase.BETWEEN_ATTEMPTS;
+            context.control().read(epoch.volume(), context.onLoop(rows -> retry(rows.isPresent())));
+        }
+    }
+
+    /** Gives up only while the metadata group answers, because the next coordinator needs it. */
+    private void retry(boolean metadataAnswers) {
+        if (phase != Phase.BETWEEN_ATTEMPTS) {
+            return;
+        }
+        if (metadataAnswers && (++failures == MAX_FAILURES || !context.port().up(successor))) {
+            finish();
+        } else {
+            context.after(RETRY_PAUSE, this::contactSuccessor);
         }
     }
 
@@ -70,14 +120,18 @@ final class Handover {
     }
 
     void epochEnded() {
+        epochEnded = true;
         epoch.holdAttachments();
         context.after(SUCCESSOR_TIMEOUT, this::finish);
+        if (phase == Phase.BETWEEN_ATTEMPTS) {
+            context.after(Duration.ZERO, this::contactSuccessor);
+        }
     }
 
     /** Makes the clients fail over, whether or not the successor has taken the volume. */
     private void finish() {
-        if (!finished) {
-            finished = true;
+        if (phase != Phase.FINISHED) {
+            phase = Phase.FINISHED;
             onFinish.run();
             epoch.stepDown("handed over"); // unless a fence has ended it
             epoch.loseAttachments();

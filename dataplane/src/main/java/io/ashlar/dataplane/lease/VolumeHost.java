@@ -233,6 +233,9 @@ public final class VolumeHost {
             acquire();
             return;
         }
+        if (handover.filter(begun -> begun.expects(view.volume().lease())).isPresent()) {
+            return;
+        }
         ServedEpoch current = epoch.get();
         if (current.staysIsolated(view)) {
             // Give up the lease. Otherwise this server would keep it for as long as it runs,

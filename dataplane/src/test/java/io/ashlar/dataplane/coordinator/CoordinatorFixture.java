@@ -79,6 +79,7 @@ final class CoordinatorFixture implements CoordinatorPort {
     private final VolumeCoordinator coordinator;
     private final VolumeRow volume;
     private ExtentRow row;
+    private Optional<ArrayDeque<Runnable>> withheldByMetadata = Optional.empty();
     private int asks;
     private Optional<String> resigned = Optional.empty();
     private long now;
@@ -142,6 +143,15 @@ final class CoordinatorFixture implements CoordinatorPort {
     static CoordinatorFixture reaching(List<MirrorId> reached) {
         return new CoordinatorFixture(
                 List.of(A, B), 1L << 40, 1L << 40, 9, 9, reached, Optional.empty(), 2);
+    }
+
+    /** No link is up, and the metadata group has stopped answering after the lease grant. */
+    static CoordinatorFixture withoutMetadata(List<MirrorId> inSync) {
+        CoordinatorFixture fixture =
+                new CoordinatorFixture(
+                        inSync, 1L << 40, 1L << 40, 9, 9, List.of(), Optional.empty(), 2);
+        fixture.metadataStops();
+        return fixture;
     }
 
     /** Both mirrors are in sync and end at these seqs. A flush is recorded, and no link is up. */
@@ -615,8 +625,21 @@ final class CoordinatorFixture implements CoordinatorPort {
     public void propose(Command.MemberChange change) {
         proposals.add(change);
         row = row.withInSync(membersAfter(change));
-        answers.add(() ->
-                coordinator.changed(change, new Answer.MemberResult(true, EPOCH, List.of(row))));
+        Runnable answer =
+                () ->
+                        coordinator.changed(
+                                change, new Answer.MemberResult(true, EPOCH, List.of(row)));
+        withheldByMetadata.orElse(answers).add(answer);
+    }
+
+    /** The metadata group answers no proposal from now on. */
+    void metadataStops() {
+        withheldByMetadata = Optional.of(new ArrayDeque<>());
+    }
+
+    void metadataResumes() {
+        withheldByMetadata.ifPresent(answers::addAll);
+        withheldByMetadata = Optional.empty();
     }
 
     private List<MirrorId> membersAfter(Command.MemberChange change) {

@@ -4,6 +4,7 @@ import static io.ashlar.dataplane.coordinator.CoordinatorFixture.A;
 import static io.ashlar.dataplane.coordinator.CoordinatorFixture.B;
 import static io.ashlar.dataplane.coordinator.CoordinatorFixture.only;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.MirrorId;
@@ -77,6 +78,59 @@ final class TakeoverTest {
         fixture.linkReturns(A);
         fixture.pass(1000);
         assertEquals(List.of(List.of(A)), kept(fixture));
+    }
+
+    @Test
+    void anExtentThatKeepsAllMirrorsServesWhileItsActivationIsUnanswered() {
+        CoordinatorFixture fixture = CoordinatorFixture.withoutMetadata(List.of(A, B));
+        List.of(A, B).forEach(fixture::linkReturns);
+        List.of(A, B).forEach(fixture::writes);
+        fixture.pass(25);
+        CoordinatorFixture.Outcome write = fixture.write(0, 1);
+        fixture.pass(500);
+        assertEquals("done", write.toString());
+    }
+
+    /** A second proposal would name a version of the in-sync set that the first one replaces. */
+    @Test
+    void noMemberIsRemovedUntilTheActivationIsAnswered() {
+        CoordinatorFixture fixture = CoordinatorFixture.withoutMetadata(List.of(A, B));
+        List.of(A, B).forEach(fixture::linkReturns);
+        fixture.writes(A);
+        fixture.pass(500);
+        fixture.linkBreaks(B);
+        CoordinatorFixture.Outcome write = fixture.write(0, 1);
+        fixture.pass(5000);
+        assertEquals(1, fixture.proposals().size());
+        assertEquals("open", write.toString());
+
+        fixture.metadataResumes();
+        fixture.pass(1000);
+        assertInstanceOf(Command.RemoveMember.class, fixture.proposals().getLast());
+        assertEquals("done", write.toString());
+    }
+
+    /** The next coordinator could otherwise continue with the dropped mirror. */
+    @Test
+    void anExtentThatDropsAMemberWaitsForItsActivation() {
+        assertWaitsForActivation(CoordinatorFixture.withoutMetadata(List.of(A, B)));
+    }
+
+    /** The resync of the other mirror depends on the recorded start of this epoch. */
+    @Test
+    void anExtentWithAMirrorOutOfSyncWaitsForItsActivation() {
+        assertWaitsForActivation(CoordinatorFixture.withoutMetadata(List.of(A)));
+    }
+
+    private static void assertWaitsForActivation(CoordinatorFixture fixture) {
+        fixture.linkReturns(A);
+        fixture.pass(5000);
+        assertEquals(List.of(List.of(A)), kept(fixture));
+        assertEquals(List.of(), fixture.notes(Note.ExtentActivated.class));
+
+        fixture.metadataResumes();
+        fixture.pass(25);
+        assertEquals(1, fixture.notes(Note.ExtentActivated.class).size());
     }
 
     private static List<List<MirrorId>> kept(CoordinatorFixture fixture) {

@@ -190,21 +190,24 @@ final class ServerProcess {
     /** The server's periodic polls. It reads the rows only of volumes that need attention. */
     private void lookAfterVolumes() {
         frontEnd.leases().unsettled().forEach(this::followPlan);
-        followClients();
+        // Only some processes do so, because the others must keep forwarding for a long time.
+        if (nonce % 3 == 0) {
+            followClients();
+        }
         eachListed(new Query.ListReplanned(server.id()), this::followPlan);
         eachListed(new Query.ListNeglected(server.id()), id -> frontEnd.leases().host(id).care());
         after(world.rng().between(Nanos.millis(700), Nanos.millis(1300)), this::lookAfterVolumes);
     }
 
     /**
-     * Only some processes do so, because the others must keep forwarding for a long time. None does
-     * after the faults have ended, when a change of lease counts as a violation.
+     * Hands leases to the servers of their clients. It does nothing after the faults have ended,
+     * when a change of lease counts as a violation.
      */
-    private void followClients() {
+    void followClients() {
         List<MisplacedLease> misplaced =
-                nonce % 3 == 0 && !world.calm()
-                        ? frontEnd.leases().misplaced(Duration.ofSeconds(1), _ -> true)
-                        : List.of();
+                world.calm()
+                        ? List.of()
+                        : frontEnd.leases().misplaced(Duration.ofSeconds(1), _ -> true);
         for (MisplacedLease lease : misplaced) {
             world.metadata()
                     .ask(

@@ -185,7 +185,18 @@ final class Simulation {
         return longest;
     }
 
+    /** Starts the handovers that are due, and returns at a random point of their progress. */
+    private void beginHandovers() {
+        for (Server server : world.servers()) {
+            server.process().ifPresent(process -> process.run(process::followClients));
+        }
+        eventQueue.runUntil(eventQueue.now() + new SeededRandom(seed).between(0, Nanos.millis(40)));
+    }
+
     private void surviveWithoutMetadata() {
+        if (seed % 2 == 0) {
+            beginHandovers();
+        }
         long began = eventQueue.now();
         long before = world.completions();
         world.metadata().down(true);
