@@ -123,8 +123,8 @@ final class Takeover {
      * Returns the proposed activation if its answer is overdue and the extent may serve without it.
      *
      * <p>An activation records which mirrors were dropped, that writes were lost, that the mirrors
-     * exist, and where a mirror that was not kept diverges. Nothing of that applies if every mirror
-     * of an existing extent is kept, and all have the same changes (H37).
+     * exist, and where a mirror that was not kept diverges. None of this applies if every mirror of
+     * an existing extent is kept, and all have the same changes (H37).
      */
     Optional<Command.Activate> overdueAndOptional() {
         ExtentRow row = state.row();

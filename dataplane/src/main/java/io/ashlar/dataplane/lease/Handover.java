@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.lease;
 
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.forward.Route;
 import io.ashlar.dataplane.volume.Reply;
@@ -30,7 +31,7 @@ final class Handover {
     /** How long to wait for the successor after the epoch has ended, before clients fail over. */
     private static final Duration SUCCESSOR_TIMEOUT = Duration.ofMillis(1500);
 
-    /** How often the successor may fail to take the volume although the metadata group answers. */
+    /** How many times the successor may fail to take over while the metadata group answers. */
     private static final int MAX_FAILURES = 3;
 
     private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
@@ -83,21 +84,27 @@ final class Handover {
     private void contactSuccessor() {
         if (phase == Phase.RELEASING || phase == Phase.BETWEEN_ATTEMPTS) {
             phase = Phase.CONTACTING;
-            Reply<Route> reply = Reply.of(this::opened, (_, _) -> notOpened());
+            Reply<Route> reply = Reply.of(this::opened, (code, _) -> notOpened(code));
             context.forwarder().open(epoch.volume(), epoch.name(), successor, reply);
         }
     }
 
-    private void notOpened() {
-        if (epochEnded) {
-            finish();
-        } else if (phase == Phase.CONTACTING) {
-            phase = Phase.BETWEEN_ATTEMPTS;
+    private void notOpened(ErrorCode code) {
+        if (phase != Phase.CONTACTING) {
+            return;
+        }
+        phase = Phase.BETWEEN_ATTEMPTS;
+        if (!epochEnded) {
             context.control().read(epoch.volume(), context.onLoop(rows -> retry(rows.isPresent())));
+        } else if (code == ErrorCode.UNAVAILABLE && context.port().up(successor)) {
+            // The successor may be about to serve. SUCCESSOR_TIMEOUT ends these attempts.
+            context.after(RETRY_PAUSE, this::contactSuccessor);
+        } else {
+            finish();
         }
     }
 
-    /** Gives up only while the metadata group answers, because the next coordinator needs it. */
+    /** Keeps the epoch while the metadata group is down, because a new one could not start. */
     private void retry(boolean metadataAnswers) {
         if (phase != Phase.BETWEEN_ATTEMPTS) {
             return;
