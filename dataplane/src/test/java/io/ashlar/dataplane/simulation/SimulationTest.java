@@ -36,6 +36,13 @@ final class SimulationTest {
         assertTrue(outcome.clean(), outcome::report);
     }
 
+    /** The outage begins after the lease was released, and before the successor has it. */
+    @Test
+    void theOldCoordinatorServesWhileItsSuccessorWaitsForMetadata() {
+        Simulation.Outcome outcome = Simulation.run(480, BugInjector.NONE);
+        assertTrue(outcome.clean(), outcome::report);
+    }
+
     @Test
     void runsASeedTheSameWayEveryTime() {
         Simulation.Outcome once = Simulation.run(7, BugInjector.NONE);
