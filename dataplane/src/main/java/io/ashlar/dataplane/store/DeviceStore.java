@@ -11,7 +11,8 @@ import java.util.function.Consumer;
  *
  * <p>Requests for one mirror take effect in submission order: a {@code Read} sees all earlier
  * appends, a {@code Sync} makes them durable, and a {@code Persist} takes effect after them. A
- * {@code Sync} is a barrier for the whole device, and concurrent syncs share one disk flush.
+ * {@code Sync} also covers the answered appends of all other mirrors, and concurrent syncs share
+ * one disk flush.
  *
  * <p>Reply callbacks run on the device's threads. The reply to a read may also run on the caller's
  * thread before {@link #submit} returns. Replies are not ordered between mirrors, or between reads

@@ -86,17 +86,16 @@ final class DeviceCore {
     private final LogShrinker shrinker;
     private final Reads reads;
     private final TailReads tailReads;
+    private final MapMissQueue mapMisses;
     private final IncrementalJobs work = new IncrementalJobs();
     private final List<StoredMirror> recovered;
 
     private final List<Consumer<StoreAnswer>> appended = new ArrayList<>();
-    private final ArrayDeque<Parked> parked = new ArrayDeque<>();
+    private final ArrayDeque<QueuedRequest> parked = new ArrayDeque<>();
     private volatile Optional<StoreAnswer.Failed> failure = Optional.empty();
     private boolean failureRecorded;
     private final AtomicLong logBytes = new AtomicLong();
     private volatile long availableBytes;
-
-    private record Parked(MirrorId id, StoreRequest request, Consumer<StoreAnswer> reply) {}
 
     DeviceCore(
             Recovery.Opened opened,
@@ -129,6 +128,7 @@ final class DeviceCore {
                         device, tail, space, reservation, durability, housekeeping.compaction());
         this.reads = new Reads(device, tail, ioTasks);
         this.tailReads = new TailReads(device);
+        this.mapMisses = new MapMissQueue(device, ioTasks, this::process);
         this.recovered = device.mirrors.values().stream().map(MirrorState::stored).toList();
         space.keepHeadroom(device.log);
         this.availableBytes = space.availableBytes();
@@ -187,6 +187,14 @@ final class DeviceCore {
                 durability.syncs());
     }
 
+    /**
+     * Reports the usage after the requests that wait for map pages, so that a disk whose reads hang
+     * counts as unresponsive.
+     */
+    void use(Consumer<DeviceUse> reply) {
+        mapMisses.afterWaiting(() -> reply.accept(use()));
+    }
+
     /** Returns the log bytes submitted with direct I/O. Thread-safe. */
     long directBytes() {
         return tail.directBytes();
@@ -225,40 +233,45 @@ final class DeviceCore {
     }
 
     /**
-     * Processes a request. Its record is visible to the next request, and is written by {@link
-     * #flush}.
+     * Processes a request, now or when its block map pages have been read. Its record is visible to
+     * the mirror's next request, and is written by {@link #flush}.
      */
     void submit(MirrorId id, StoreRequest request, Consumer<StoreAnswer> reply) {
-        if (!(request instanceof StoreRequest.Verify)) {
+        QueuedRequest queued = new QueuedRequest(id, request, reply);
+        failure.ifPresentOrElse(reply, () -> mapMisses.submit(queued));
+    }
+
+    private void process(QueuedRequest queued) {
+        if (!(queued.request() instanceof StoreRequest.Verify)) {
             housekeeping.compaction().pause();
         }
         if (parked.isEmpty() || failure.isPresent()) {
-            dispatch(new Parked(id, request, reply));
+            dispatch(queued);
         } else {
-            parked.add(new Parked(id, request, reply)); // preserve the submission order
+            parked.add(queued); // preserve the submission order
         }
     }
 
-    private void dispatch(Parked pending) {
+    private void dispatch(QueuedRequest pending) {
         try {
             if (failure.isEmpty()) {
-                answer(pending.id, pending.request, pending.reply);
+                answer(pending.mirror(), pending.request(), pending.reply());
                 return;
             }
         } catch (OutOfMemoryError e) {
-            if (isReadOnly(pending.request)) {
+            if (isReadOnly(pending.request())) {
                 LOG.error(
                         "device {}: a read was refused for lack of memory",
                         device.superblock.device(),
                         e);
-                pending.reply.accept(NO_MEMORY);
+                pending.reply().accept(NO_MEMORY);
                 return;
             }
             fail(e);
         } catch (IOException | RuntimeException e) {
             fail(e);
         }
-        failure.ifPresent(pending.reply);
+        failure.ifPresent(pending.reply());
     }
 
     private static boolean isReadOnly(StoreRequest request) {
@@ -276,9 +289,9 @@ final class DeviceCore {
 
     /** Retries the parked requests in order, until one must wait again. */
     private void unpark() {
-        List<Parked> waiting = List.copyOf(parked);
+        List<QueuedRequest> waiting = List.copyOf(parked);
         parked.clear();
-        waiting.forEach(w -> submit(w.id, w.request, w.reply));
+        waiting.forEach(this::process);
     }
 
     private void answer(MirrorId id, StoreRequest request, Consumer<StoreAnswer> reply)
@@ -508,13 +521,13 @@ final class DeviceCore {
                     ErrorCode.INVALID,
                     "a change of " + bytes + " bytes is too large for a log segment");
         } else if (mustWait) {
-            parked.add(new Parked(mirror.row.id(), request, reply));
+            parked.add(new QueuedRequest(mirror.row.id(), request, reply));
         } else if (!admitted) {
             refuseAsFull(reply);
         } else if (space.fits(pendingRecord.record().type(), bytes)) {
             if (pendingRecord.needsSnapshotFormat() && device.version < DeviceTable.SNAPSHOTS) {
                 durability.expectSnapshots();
-                parked.add(new Parked(mirror.row.id(), request, reply));
+                parked.add(new QueuedRequest(mirror.row.id(), request, reply));
                 return;
             }
             appender.append(mirror, pendingRecord.record(), pendingRecord.payload());
@@ -524,7 +537,7 @@ final class DeviceCore {
             appended.add(reply);
         } else if ((reclaiming || space.couldFit(pendingRecord.record().type(), bytes))
                 && housekeeping.mayGain()) {
-            parked.add(new Parked(mirror.row.id(), request, reply));
+            parked.add(new QueuedRequest(mirror.row.id(), request, reply));
         } else {
             space.markStuck();
             refuseAsFull(reply);
@@ -632,9 +645,9 @@ final class DeviceCore {
                 && (housekeeping.busy() || work.busy() || (!parked.isEmpty() && !awaitsIoTask()));
     }
 
-    /** Returns whether there is no background work, parked request or need for cleaning. */
+    /** Returns whether there is no background work, waiting request or need for cleaning. */
     boolean isIdle() {
-        return !busy() && parked.isEmpty() && !space.isShort();
+        return !busy() && parked.isEmpty() && mapMisses.isEmpty() && !space.isShort();
     }
 
     /** Returns whether parked requests wait for a running sync or checkpoint. */
@@ -683,8 +696,9 @@ final class DeviceCore {
         appended.clear();
         durability.fail(failed);
         work.fail(failed);
-        parked.forEach(waiting -> waiting.reply.accept(failed));
+        parked.forEach(waiting -> waiting.reply().accept(failed));
         parked.clear();
+        mapMisses.fail(failed);
         recordFailure();
     }
 

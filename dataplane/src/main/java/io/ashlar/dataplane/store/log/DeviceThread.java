@@ -21,6 +21,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,12 +41,6 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
     private static final int BATCH = 256;
     private static final long TICK_NANOS = 1_000_000_000;
     private static final long POLL_NANOS = 20_000_000;
-
-    /**
-     * Reads that take less than this on average run inline. It is longer than a read from the page
-     * cache, and shorter than a read from any disk.
-     */
-    private static final long QUICK_READ_NANOS = 12_000;
 
     /** An upper bound for writing a few blocks to the page cache. */
     private static final long QUICK_WRITE_NANOS = 250_000;
@@ -69,7 +64,6 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
     private final Inbox<Task> tasks = new Inbox<>();
     private final Object gate = new Object();
     private final List<Task> batch = new ArrayList<>(BATCH);
-    private final MovingAverage readLatency = new MovingAverage();
     private final MovingAverage writeLatency = new MovingAverage();
     private final MovingAverage syncLatency = new MovingAverage();
     private final ExecutorService syncs;
@@ -192,7 +186,7 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
     void use(Consumer<DeviceUse> reply) {
         synchronized (gate) {
             if (accepting) {
-                tasks.add(() -> reply.accept(core.use()));
+                tasks.add(() -> core.use(reply));
             }
         }
     }
@@ -328,17 +322,41 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
         }
     }
 
-    /**
-     * Runs a read. It runs inline if recent reads were fast or no other request is waiting, because
-     * handing it to a read thread would then cost more than it saves.
-     */
     @Override
     public void read(IoTask ioTask) {
         tasksInFlight++;
-        if (readLatency.isBelow(QUICK_READ_NANOS) || (batch.size() == 1 && tasks.isEmpty())) {
-            execute(ioTask, readLatency).run();
-        } else {
-            reads.execute(() -> tasks.enqueue(execute(ioTask, readLatency)));
+        reads.execute(() -> tasks.enqueue(execute(ioTask, new MovingAverage())));
+    }
+
+    @Override
+    public void shortRead(IoTask ioTask) {
+        tasksInFlight++;
+        disk.add(new ShortRead(ioTask));
+    }
+
+    /** An I/O task that {@link DiskReads} runs. */
+    private final class ShortRead implements DiskReads.Read {
+
+        private final IoTask ioTask;
+        private @Nullable Task completion;
+
+        ShortRead(IoTask ioTask) {
+            this.ioTask = ioTask;
+        }
+
+        @Override
+        public boolean begin() {
+            return ioTask.begin();
+        }
+
+        @Override
+        public void finish() {
+            completion = execute(ioTask, new MovingAverage());
+        }
+
+        @Override
+        public void answer() {
+            tasks.add(completion != null ? completion : execute(ioTask, new MovingAverage()));
         }
     }
 

@@ -12,6 +12,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.dataplane.store.file.CachedBytes;
 import io.ashlar.dataplane.store.file.DeviceFile;
 import io.ashlar.dataplane.store.file.DirectoryFiles;
 import io.ashlar.dataplane.store.log.format.LogFile;
@@ -24,12 +25,15 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that a disk that fails, disappears or turns read-only is reported, and fails only its
@@ -44,6 +48,7 @@ class DeviceFailureTest {
     private volatile boolean unsyncable;
     private volatile boolean broken;
     private volatile boolean heapFull;
+    private volatile boolean evicted;
     private volatile String unreadable = "";
 
     private final FaultyFiles.Fault fault =
@@ -63,14 +68,16 @@ class DeviceFailureTest {
                 @Override
                 public int read(String name, DeviceFile file, ByteBuffer target, long at)
                         throws IOException {
-                    if (heapFull) {
-                        heapFull = false;
-                        throw new OutOfMemoryError("planted");
-                    }
+                    allocate();
                     if (name.equals(unreadable)) {
                         throw new IOException("Input/output error");
                     }
                     return file.read(target, at);
+                }
+
+                @Override
+                public Optional<CachedBytes> cached(String name, DeviceFile file, long length) {
+                    return file.cached(length).map(PageCache::new);
                 }
 
                 @Override
@@ -81,6 +88,36 @@ class DeviceFailureTest {
                     file.sync();
                 }
             };
+
+    private final class PageCache implements CachedBytes {
+
+        private final CachedBytes real;
+
+        PageCache(CachedBytes real) {
+            this.real = real;
+        }
+
+        @Override
+        public boolean read(int length, long at, Sink sink) {
+            return fetch(length, at, sink);
+        }
+
+        @Override
+        public boolean fetch(int length, long at, Sink sink) {
+            if (evicted) {
+                return false;
+            }
+            allocate();
+            return real.fetch(length, at, sink);
+        }
+    }
+
+    private void allocate() {
+        if (heapFull) {
+            heapFull = false;
+            throw new OutOfMemoryError("planted");
+        }
+    }
 
     @BeforeEach
     void format() {
@@ -168,8 +205,10 @@ class DeviceFailureTest {
     }
 
     /** The disk is healthy, and failing the device would turn a load spike into a rebuild. */
-    @Test
-    void aReadWithoutMemoryFailsAlone() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReadWithoutMemoryFailsAlone(boolean fromDisk) throws IOException {
+        evicted = fromDisk;
         try (LogStore store = open()) {
             BlockingClient client = new BlockingClient(store);
             fill(client, Samples.M1);

@@ -21,12 +21,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BlockRead {
 
+    static final int MAX_CACHED_BLOCKS = CachedBytes.MOST / Blocks.SIZE;
+
     private final ByteSource log;
     private final long[] at;
     private final long[] seqs;
     private final int[] checksums;
     private byte @Nullable [] bytes;
     private final boolean[] bad;
+
+    /** For the first block of each run, whether the run has been read from the page cache. */
+    private final boolean[] fetched;
 
     /** Creates a read of {@code count} blocks. Blocks that are not added read as zeros. */
     public BlockRead(ByteSource log, int count) {
@@ -36,6 +41,7 @@ public final class BlockRead {
         this.checksums = new int[count];
         Arrays.fill(checksums, Checksum.ZERO_BLOCK);
         this.bad = new boolean[count];
+        this.fetched = new boolean[count];
     }
 
     /**
@@ -62,12 +68,17 @@ public final class BlockRead {
         return Arrays.stream(at).filter(place -> place != 0).count() << Blocks.SHIFT;
     }
 
-    /** Reads and verifies the blocks, with one read for each contiguous run. */
+    /** Returns whether this read has at most {@link #MAX_CACHED_BLOCKS} blocks. */
+    boolean isShort() {
+        return at.length <= MAX_CACHED_BLOCKS;
+    }
+
+    /** Reads and verifies the blocks not yet fetched, with one read for each contiguous run. */
     public void run() throws IOException {
         int n;
         for (int i = 0; i < at.length; i += n) {
             n = contiguousBlocks(i);
-            if (at[i] != 0) {
+            if (at[i] != 0 && !fetched[i]) {
                 read(i, n);
             }
         }
@@ -84,7 +95,10 @@ public final class BlockRead {
         return n;
     }
 
-    /** Reads and verifies the blocks from the page cache. Returns false if any is not cached. */
+    /**
+     * Reads and verifies the blocks of a short read from the page cache. Returns false if any is
+     * not cached.
+     */
     boolean runCached(CachedBytes cache) {
         int n;
         for (int i = 0; i < at.length; i += n) {
@@ -96,15 +110,42 @@ public final class BlockRead {
         return true;
     }
 
-    /** Like {@link #runCached}, but starts fetching the blocks that are not cached. */
+    /**
+     * Like {@link #runCached}, but starts fetching all blocks that are not cached, so that the disk
+     * reads them concurrently. Long contiguous ranges are left to the kernel's readahead.
+     */
     boolean fetch(CachedBytes cache) {
         boolean there = true;
         int n;
         for (int i = 0; i < at.length; i += n) {
             n = contiguousBlocks(i);
-            there &= at[i] == 0 || cache.fetch(n << Blocks.SHIFT, at[i], sink(i, n));
+            there &= fetch(cache, i, n);
         }
         return there;
+    }
+
+    private boolean fetch(CachedBytes cache, int first, int count) {
+        return at[first] == 0
+                || fetched[first]
+                || (count <= MAX_CACHED_BLOCKS
+                        && cache.fetch(count << Blocks.SHIFT, at[first], sink(first, count)));
+    }
+
+    /**
+     * Like {@link #run}, but with all disk reads in flight at once. Blocks that have arrived are
+     * taken from the page cache, so that only real waits count towards the disk's latency.
+     */
+    void runConcurrently(CachedBytes cache) throws IOException {
+        if (fetch(cache)) {
+            return;
+        }
+        int n;
+        for (int i = 0; i < at.length; i += n) {
+            n = contiguousBlocks(i);
+            if (!fetch(cache, i, n)) {
+                read(i, n);
+            }
+        }
     }
 
     /**
@@ -123,6 +164,7 @@ public final class BlockRead {
             } else {
                 System.arraycopy(found, 0, bytes(), first << Blocks.SHIFT, count << Blocks.SHIFT);
             }
+            fetched[first] = true; // last, because the allocation above may fail
         };
     }
 

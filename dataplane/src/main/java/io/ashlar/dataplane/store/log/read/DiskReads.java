@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the reads that {@code FastPathReads} could not serve from the page cache.
+ * Runs the short reads, of blocks and of block map pages, that miss the page cache.
  *
  * <p>One thread, the leader, starts readahead for all queued reads and then waits for them in turn.
  * That keeps many reads in flight without waking a thread for each. Before the leader blocks, it
@@ -32,7 +32,7 @@ public final class DiskReads implements AutoCloseable {
     private static final long REPLACED = -1;
 
     /** One read. Only one thread uses it at a time. */
-    interface Read {
+    public interface Read {
 
         /** Starts fetching the data. Returns true if it was cached and has been read. */
         boolean begin();
@@ -83,7 +83,7 @@ public final class DiskReads implements AutoCloseable {
     }
 
     /** Submits a read. Thread-safe. */
-    void add(Read read) {
+    public void add(Read read) {
         boolean alone = outstanding.getAndIncrement() == 0;
         submitted.add(read);
         if (!alone && watchdogSleeps) {

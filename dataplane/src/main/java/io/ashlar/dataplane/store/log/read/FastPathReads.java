@@ -1,7 +1,6 @@
 package io.ashlar.dataplane.store.log.read;
 
 import io.ashlar.common.block.BlockRange;
-import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.store.StoreAnswer;
@@ -51,8 +50,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FastPathReads implements AutoCloseable {
 
-    private static final int MAX_BLOCKS = CachedBytes.MOST / Blocks.SIZE;
-
     private final Device device;
     private final LogTail tail;
     private final BooleanSupplier failed;
@@ -86,7 +83,9 @@ public final class FastPathReads implements AutoCloseable {
      */
     public boolean take(MirrorId id, StoreRequest.Read request, Consumer<StoreAnswer> reply) {
         PendingChanges pending = device.pendingByMirror.known(id);
-        if (cache == null || pending == null || request.range().count() > MAX_BLOCKS) {
+        if (cache == null
+                || pending == null
+                || request.range().count() > BlockRead.MAX_CACHED_BLOCKS) {
             return false;
         }
         Lookup lookup;

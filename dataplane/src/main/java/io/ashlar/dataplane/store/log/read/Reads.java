@@ -4,6 +4,7 @@ import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.Payload;
 import io.ashlar.dataplane.journal.Cut;
 import io.ashlar.dataplane.store.StoreAnswer;
+import io.ashlar.dataplane.store.file.CachedBytes;
 import io.ashlar.dataplane.store.log.state.BlockMap;
 import io.ashlar.dataplane.store.log.state.Device;
 import io.ashlar.dataplane.store.log.state.MirrorState;
@@ -18,8 +19,8 @@ import java.util.function.Supplier;
 
 /**
  * Serves the block reads that do not take the fast path. It looks up the blocks on the device
- * thread, pins their segments so that they are not reused, and reads the blocks in an {@link
- * IoTask}.
+ * thread, and answers a short read from the page cache if it can. Otherwise it pins the blocks'
+ * segments so that they are not reused, and reads the blocks in an {@link IoTask}.
  */
 public final class Reads {
 
@@ -101,10 +102,13 @@ public final class Reads {
         if (buffered) {
             tail.flush();
         }
-        if (anywhere) {
+        CachedBytes cache = device.cached;
+        if (anywhere && (cache == null || !read.isShort())) {
             ioTasks.read(new ReadTask(read, answer, reply));
-        } else {
+        } else if (cache == null || read.runCached(cache)) {
             reply.accept(answer.get());
+        } else {
+            ioTasks.shortRead(new ReadTask(read, answer, reply));
         }
     }
 
@@ -134,10 +138,19 @@ public final class Reads {
             device.segments.pin(read.locations());
         }
 
+        @Override
+        public boolean begin() {
+            return device.cached != null && read.fetch(device.cached);
+        }
+
         /** Replies from the reading thread, which saves a handoff to the device thread. */
         @Override
         public void run() throws IOException {
-            read.run();
+            if (device.cached == null || read.isShort()) {
+                read.run();
+            } else {
+                read.runConcurrently(device.cached);
+            }
             StoreAnswer found = answer.get();
             answered = true;
             reply.accept(found);

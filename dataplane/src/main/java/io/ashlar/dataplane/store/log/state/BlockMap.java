@@ -147,12 +147,33 @@ public final class BlockMap {
 
     /** Starts reading a page into the kernel's page cache, without waiting. */
     public void prefetch(int number) {
-        if (cached != null && number < pages() && pages.get(number) == null) {
-            StoredPage stored = index.get(number);
-            if (stored != null) {
-                stored.prefetch(cached);
+        if (cached != null && number < pages()) {
+            for (LogRange range : rangesToLoad(number)) {
+                boolean _ = range.prefetch(cached);
             }
         }
+    }
+
+    private List<LogRange> rangesToLoad(int number) {
+        StoredPage stored = pages.get(number) == null ? index.get(number) : null;
+        return stored == null ? List.of() : stored.ranges();
+    }
+
+    /** Returns the log range of a page's index part, if that is not in memory. Does no I/O. */
+    public List<LogRange> indexToLoad(int number) {
+        return index.rangesToLoad(number);
+    }
+
+    /**
+     * Returns the log ranges for which loading a page would wait for the disk. Loads the page's
+     * index part if necessary.
+     */
+    public List<LogRange> uncachedRanges(int number) {
+        List<LogRange> ranges = rangesToLoad(number);
+        CachedBytes pageCache = cached;
+        return pageCache == null || ranges.isEmpty()
+                ? ranges
+                : ranges.stream().filter(range -> !range.isCached(pageCache)).toList();
     }
 
     /** Returns a page if it is in memory. */

@@ -103,6 +103,14 @@ public final class MapIndex {
         return part == null ? null : entry(entries(part), page);
     }
 
+    /** Returns the log range that {@link #get} would read first, if any. */
+    List<LogRange> rangesToLoad(int page) {
+        Part part = parts[page / PAGES];
+        return part == null || part.entries != null
+                ? List.of()
+                : List.of(new LogRange(part.stored.at(), part.stored.pages() * STORED_ENTRY));
+    }
+
     private static @Nullable StoredPage entry(MemorySegment entries, int page) {
         long at = offset(page);
         long newest = entries.get(U64, at + NEWEST);

@@ -3,10 +3,11 @@ package io.ashlar.dataplane.store.log.state;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Checksum;
 import io.ashlar.dataplane.store.file.ByteSource;
-import io.ashlar.dataplane.store.file.CachedBytes;
 import io.ashlar.dataplane.store.log.format.LogRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -57,14 +58,16 @@ public record StoredPage(
         return true;
     }
 
-    /** Starts reading the page into the kernel's page cache, without waiting. */
-    void prefetch(CachedBytes disk) {
+    /** Returns the log ranges of the full copy and the delta. */
+    List<LogRange> ranges() {
+        List<LogRange> ranges = new ArrayList<>(2);
         if (at != 0) {
-            disk.fetch(Blocks.SIZE, at, bytes -> {});
+            ranges.add(new LogRange(at, Blocks.SIZE));
         }
         if (changed > 0) {
-            disk.fetch(MapPage.changesBytes(changed), changesAt, bytes -> {});
+            ranges.add(new LogRange(changesAt, MapPage.changesBytes(changed)));
         }
+        return ranges;
     }
 
     /** Returns whether the full copy and the delta are readable and match their checksums. */

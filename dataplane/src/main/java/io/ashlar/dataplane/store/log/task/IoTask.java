@@ -6,6 +6,14 @@ import java.io.IOException;
 /** Blocking I/O that may run on another thread, and is then completed on the device thread. */
 public interface IoTask {
 
+    /**
+     * Starts the I/O without blocking, and returns true if {@link #run} will not block either. May
+     * be called any number of times before {@code run}, on any thread.
+     */
+    default boolean begin() {
+        return false;
+    }
+
     /** Performs the I/O, on any thread. */
     void run() throws IOException;
 

@@ -9,6 +9,11 @@ public interface IoTaskRunner {
     /** Runs a read. Reads may run in any order. */
     void read(IoTask task);
 
+    /** Runs a read of a few blocks, whose I/O {@link IoTask#begin} can start. */
+    default void shortRead(IoTask task) {
+        read(task);
+    }
+
     /** Runs a slow task that no client waits for. */
     void background(IoTask task);
 
