@@ -23,7 +23,8 @@ tests:
   - {series: 'ashlar_peer_links_wanted{instance="a:1", peer="s2"}', values: '2x60'}
   - {series: 'ashlar_volume_request_failures_total{volume="db"}', values: '3x60'}
   - {series: 'ashlar_device_free_bytes{instance="a:1", device="/d"}', values: '5000000x60'}
-  - {series: 'ashlar_device_capacity_bytes{instance="a:1", device="/d"}', values: '9000000x60'}
+  - {series: 'ashlar_device_live_bytes{instance="a:1", device="/d"}', values: '42000000x60'}
+  - {series: 'ashlar_device_capacity_bytes{instance="a:1", device="/d"}', values: '64000000x60'}
   - {series: 'ashlar_device_failed{instance="a:1", device="/d"}', values: '0x60'}
   - {series: 'ashlar_device_slow{instance="a:1", device="/d"}', values: '0x60'}
   - {series: 'ashlar_device_silent_seconds{instance="a:1", device="/d"}', values: '0x60'}
@@ -119,9 +120,9 @@ tests:
   interval: 15s
   input_series:
   - {series: 'ashlar_device_free_bytes{device="/full"}', values: '4096x60'}
-  - {series: 'ashlar_device_capacity_bytes{device="/full"}', values: '90000000x60'}
+  - {series: 'ashlar_device_live_bytes{device="/full"}', values: '66000000x60'}
   - {series: 'ashlar_device_free_bytes{device="/nearly"}', values: '5000000x60'}
-  - {series: 'ashlar_device_capacity_bytes{device="/nearly"}', values: '90000000x60'}
+  - {series: 'ashlar_device_live_bytes{device="/nearly"}', values: '61000000x60'}
   - {series: 'ashlar_device_failed{device="/failed"}', values: '1x60'}
   - {series: 'ashlar_device_slow{device="/slow"}', values: '1x60'}
   - {series: 'ashlar_device_silent_seconds{device="/hangs"}', values: '0+15x60'}

@@ -80,7 +80,7 @@ groups:
       command: ashlar server list
   - alert: AshlarDeviceNearlyFull
     expr: >-
-      ashlar_device_free_bytes / ashlar_device_capacity_bytes < 0.1
+      ashlar_device_free_bytes / (ashlar_device_free_bytes + ashlar_device_live_bytes) < 0.1
       and ashlar_device_free_bytes >= 1048576
     for: 5m
     labels: {severity: warning}

@@ -208,12 +208,7 @@ final class RebalanceMeasurement {
 
     private static List<String> fills(TestCluster cluster) {
         return spaces(cluster).stream()
-                .map(space ->
-                        "%.1f %%"
-                                .formatted(
-                                        100.0
-                                                * space.usedBytes()
-                                                / (space.usedBytes() + space.freeBytes())))
+                .map(space -> "%.1f %%".formatted(100.0 * space.usedBytes() / space.usableBytes()))
                 .toList();
     }
 }

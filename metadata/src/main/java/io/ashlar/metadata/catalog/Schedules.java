@@ -149,10 +149,7 @@ public final class Schedules {
             TablesView tables, Map<ServerId, ServerReport> reports, long nanos, List<Command> due) {
         for (ServerReport report : reports.values()) {
             for (ServerReport.DeviceSpace space : report.devices()) {
-                long reserve =
-                        Math.min(
-                                MAX_RESERVE_BYTES,
-                                (space.usedBytes() + space.freeBytes()) / RESERVE_DIVISOR);
+                long reserve = Math.min(MAX_RESERVE_BYTES, space.usableBytes() / RESERVE_DIVISOR);
                 boolean waits =
                         Optional.ofNullable(reclaimedAt.get(space.device()))
                                 .filter(at -> nanos - at < RECLAIM_DELAY.toNanos())

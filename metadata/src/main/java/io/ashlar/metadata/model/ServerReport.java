@@ -96,7 +96,13 @@ public record ServerReport(
      * The actual used and free space of a device. Volumes are thin-provisioned, so this differs
      * from its {@link Usage}.
      */
-    public record DeviceSpace(DeviceId device, long usedBytes, long freeBytes) {}
+    public record DeviceSpace(DeviceId device, long usedBytes, long freeBytes) {
+
+        /** Returns the part of the device's capacity that can hold volume data. */
+        public long usableBytes() {
+            return usedBytes + freeBytes;
+        }
+    }
 
     /** Copies the lists. */
     public ServerReport {

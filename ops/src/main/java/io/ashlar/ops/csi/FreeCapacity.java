@@ -5,6 +5,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
+import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import java.util.Collection;
@@ -35,10 +36,10 @@ record FreeCapacity(long availableBytes, long largestBytes) {
                 .filter(ServerRow::inService)
                 .forEach(row ->
                         domains.put(row.id(), policy.strictZones() ? row.zone() : row.id().name()));
-        Map<DeviceId, Long> reportedFree = new HashMap<>();
+        Map<DeviceId, ServerReport.DeviceSpace> spaces = new HashMap<>();
         servers.reports().values().stream()
                 .flatMap(report -> report.devices().stream())
-                .forEach(space -> reportedFree.put(space.device(), space.freeBytes()));
+                .forEach(space -> spaces.put(space.device(), space));
         Map<String, Long> unallocated = new HashMap<>();
         Map<String, Long> wholeExtents = new HashMap<>();
         Map<String, Long> largestExtent = new HashMap<>();
@@ -47,11 +48,13 @@ record FreeCapacity(long availableBytes, long largestBytes) {
             String domain = domains.get(device.server());
             if (domain != null && accepts(device, policy)) {
                 long allocated = servers.usage().get(i).bytes();
+                ServerReport.DeviceSpace space =
+                        spaces.getOrDefault(
+                                device.id(),
+                                new ServerReport.DeviceSpace(
+                                        device.id(), 0, device.capacityBytes()));
                 // Snapshots take space that no volume has allocated.
-                long free =
-                        Math.min(
-                                device.capacityBytes() - allocated,
-                                reportedFree.getOrDefault(device.id(), Long.MAX_VALUE));
+                long free = Math.min(space.usableBytes() - allocated, space.freeBytes());
                 long allowed =
                         Math.max(0, DeviceRow.OVERCOMMIT * device.capacityBytes() - allocated);
                 unallocated.merge(domain, Math.max(0, free), Long::sum);

@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 /** Checks the devices, versions and ports of the cluster's servers from this machine. */
 public final class ClusterCheck {
 
-    /** Warn when less than one tenth of a device is free. */
+    /** Warn when less than one tenth of a device's usable space is free. */
     private static final int LOW_SPACE_DIVISOR = 10;
 
     private final Answer.Servers cluster;
@@ -57,16 +57,16 @@ public final class ClusterCheck {
         for (ServerReport report : cluster.reports().values()) {
             for (ServerReport.DeviceSpace space : report.devices()) {
                 if (space.device().equals(device.id())
-                        && space.freeBytes() < device.capacityBytes() / LOW_SPACE_DIVISOR) {
+                        && space.freeBytes() < space.usableBytes() / LOW_SPACE_DIVISOR) {
                     found.add(
                             new Warning(
                                     "disk",
                                     name,
-                                    "device %s has only %s free of %s: add a device or server, or trim and delete volumes"
+                                    "device %s has only %s free of %s usable: add a device or server, or trim and delete volumes"
                                             .formatted(
                                                     name,
                                                     new ByteSize(space.freeBytes()),
-                                                    new ByteSize(device.capacityBytes()))));
+                                                    new ByteSize(space.usableBytes()))));
                 }
             }
         }

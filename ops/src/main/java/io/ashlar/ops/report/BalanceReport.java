@@ -100,11 +100,7 @@ public record BalanceReport(
     }
 
     private static double fillPercent(ServerReport.DeviceSpace space) {
-        return Math.round(
-                        1000.0
-                                * space.usedBytes()
-                                / Math.max(1, space.usedBytes() + space.freeBytes()))
-                / 10.0;
+        return Math.round(1000.0 * space.usedBytes() / Math.max(1, space.usableBytes())) / 10.0;
     }
 
     private static List<Move> moves(List<MoveView> moves, Map<DeviceId, String> names) {

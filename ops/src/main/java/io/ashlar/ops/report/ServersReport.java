@@ -225,6 +225,7 @@ public record ServersReport(List<Server> servers, List<Warning> problems) implem
 
     private static String described(Device d) {
         String used = d.used.map(bytes -> ", " + new ByteSize(bytes) + " used").orElse("");
+        String free = d.free.map(bytes -> ", " + new ByteSize(bytes) + " free").orElse("");
         return d.path
                 + " ("
                 + new ByteSize(d.capacity)
@@ -232,6 +233,7 @@ public record ServersReport(List<Server> servers, List<Warning> problems) implem
                 + d.deviceClass.map(name -> name + " ").orElse("")
                 + d.state
                 + used
+                + free
                 + ")";
     }
 }

@@ -55,12 +55,13 @@ export function isFull(device) {
   return device.state === 'online' && typeof device.free === 'number' && device.free < FULL_BYTES;
 }
 
-/** Draws the usage bar from the free space, because a device also needs space for its own overhead. */
+/** Draws the used share of the usable space, which excludes the device's own overhead. */
 function use(device) {
   if (device.free === null || device.free === undefined) return element('span.quiet', {}, 'unknown');
-  const part = Math.min(1, Math.max(0, 1 - device.free / device.capacity));
+  const usable = device.used + device.free;
+  const part = device.free > 0 ? device.used / usable : 1;
   const bar = element('span.bar', { 'aria-hidden': 'true' }, element('span'));
   bar.firstChild.style.inlineSize = `${100 * part}%`;
   bar.classList.toggle('full', part > NEARLY_FULL);
-  return element('span.use', { title: `${bytes(device.free)} free` }, bar, `${Math.round(100 * part)} %`);
+  return element('span.use', { title: `${bytes(device.free)} free of ${bytes(usable)} usable` }, bar, `${Math.round(100 * part)} %`);
 }

@@ -12,6 +12,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.model.DeviceClass;
+import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumePolicy;
 import java.util.List;
 import java.util.Optional;
@@ -63,6 +64,17 @@ class FreeCapacityTest {
         assertEquals(
                 FreeCapacity.NONE,
                 free(new VolumePolicy(1, 1).withDeviceClass(Optional.of(new DeviceClass("nvme")))));
+    }
+
+    @Test
+    void onlyTheUsableSpaceOfADeviceCounts() {
+        server("a", 100);
+        var space = new ServerReport.DeviceSpace(new DeviceId(new UUID(4, 1)), GIB, 74 * GIB);
+        catalog.ask(
+                new Query.Heartbeat(
+                        new ServerId("s1"), 1, new ServerReport("1", List.of(), List.of(space))));
+        catalog.submit(create("thin", 50 * GIB, 1));
+        assertEquals(25 * GIB, free(new VolumePolicy(1, 1)).availableBytes());
     }
 
     @Test

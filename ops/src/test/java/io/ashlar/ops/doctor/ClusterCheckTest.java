@@ -28,6 +28,10 @@ class ClusterCheckTest {
     private final Catalog catalog = new Catalog(new ClusterId(new UUID(1, 2)));
 
     private void server(int number, String version, long free) {
+        server(number, version, 100 * GIB - free, free);
+    }
+
+    private void server(int number, String version, long used, long free) {
         ServerId id = new ServerId("server-" + number);
         DeviceId device = new DeviceId(new UUID(4, number));
         catalog.submit(
@@ -46,9 +50,7 @@ class ClusterCheckTest {
                         new ServerReport(
                                 version,
                                 List.of(),
-                                List.of(
-                                        new ServerReport.DeviceSpace(
-                                                device, 100 * GIB - free, free)))));
+                                List.of(new ServerReport.DeviceSpace(device, used, free)))));
     }
 
     private List<String> found(int closedPort) {
@@ -63,6 +65,13 @@ class ClusterCheckTest {
         server(1, "1", 50 * GIB);
         server(2, "1", 10 * GIB);
         assertEquals(List.of(), found(0));
+    }
+
+    @Test
+    void freeSpaceIsComparedWithTheUsableSpace() {
+        server(1, "1", 66 * GIB, 8 * GIB);
+        server(2, "1", 67 * GIB, 7 * GIB);
+        assertEquals(List.of("disk /disk2 of server-2"), found(0));
     }
 
     @Test

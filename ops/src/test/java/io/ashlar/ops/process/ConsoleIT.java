@@ -12,6 +12,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Catalog;
+import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.ops.console.ClusterWatch;
 import io.ashlar.ops.console.Console;
@@ -117,6 +118,11 @@ class ConsoleIT {
                             .asInt();
             assertTrue(loaded < MOST_LOADED, () -> loaded + " bytes");
 
+            assertEquals(
+                    "2 %",
+                    browser.value("document.querySelector('#servers .use').innerText.trim()")
+                            .asText());
+
             browser.type("/volume-99");
             awaitText(browser, "#count", "111 of 10,000 volumes");
             browser.picture(PICTURES.resolve("many.png"));
@@ -141,6 +147,13 @@ class ConsoleIT {
                                             new DeviceId(new UUID(4, i)),
                                             "/<script>alert(1)</script>",
                                             64L << 40))));
+            var space =
+                    new ServerReport.DeviceSpace(new DeviceId(new UUID(4, i)), 1L << 40, 49L << 40);
+            catalog.ask(
+                    new Query.Heartbeat(
+                            new ServerId("server-" + i),
+                            i,
+                            new ServerReport("1", List.of(), List.of(space))));
         }
         for (int i = 0; i < MANY; i++) {
             catalog.submit(
