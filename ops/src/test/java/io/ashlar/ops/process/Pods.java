@@ -199,9 +199,17 @@ final class Pods implements AutoCloseable {
         Await.until(
                 name + path + " answers " + answer,
                 LIMIT,
-                () -> get(name, path) + "\n" + program(name).output(),
+                () -> get(name, path) + "\n" + logs(),
                 seen -> seen.startsWith(answer) || !program(name).running());
         assertTrue(program(name).running(), program(name)::output);
+    }
+
+    /** Returns the output of all daemons, because one may be waiting for another. */
+    private String logs() {
+        return pods.entrySet().stream()
+                .map(pod -> pod.getKey() + ":\n" + pod.getValue().program().output())
+                .sorted()
+                .collect(Collectors.joining("\n"));
     }
 
     void awaitReady(List<String> names) {
