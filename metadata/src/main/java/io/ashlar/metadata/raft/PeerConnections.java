@@ -105,15 +105,19 @@ final class PeerConnections implements PeerAddressWatch.Network, AutoCloseable {
                 : Contact.SILENT;
     }
 
-    /**
-     * Ratis waits 6 s for the streams of the old connection to end, which they never do if their
-     * packets are dropped. On an interrupted thread, it cancels them at once.
-     */
     @Override
     public void reconnect(HostPort peer) {
-        if (closed) {
-            return;
+        if (!closed) {
+            disconnect(server, peer);
         }
+    }
+
+    /**
+     * Closes the connection to a peer; Ratis opens a new one for its next request. Ratis waits 6 s
+     * for the streams of the old connection to end, which they never do if their packets are
+     * dropped. On an interrupted thread, it cancels them at once.
+     */
+    static void disconnect(RaftServer server, HostPort peer) {
         Thread.currentThread().interrupt();
         try {
             server.getServerRpc()

@@ -4,10 +4,12 @@ import io.ashlar.common.error.Reason;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.RaftServer;
@@ -35,6 +37,7 @@ public class GuardedLogAppender extends GrpcLogAppender implements ReadLease.Fol
 
     private final ReadLease lease;
     private final AtomicLong lostFrom = new AtomicLong(-1);
+    private final AtomicBoolean heartbeatAccepted = new AtomicBoolean();
     private final FollowerReplies replies = new FollowerReplies();
 
     public GuardedLogAppender(
@@ -66,6 +69,9 @@ public class GuardedLogAppender extends GrpcLogAppender implements ReadLease.Fol
         if (replies.showsLoss(reply)) {
             lostFrom.set(reply.getNextIndex());
         }
+        if (reply.getIsHearbeat() && reply.getResult() == AppendResult.SUCCESS) {
+            heartbeatAccepted.set(true);
+        }
     }
 
     /**
@@ -87,6 +93,22 @@ public class GuardedLogAppender extends GrpcLogAppender implements ReadLease.Fol
         }
     }
 
+    /**
+     * Sends the last entry again if its acknowledgement was lost. Ratis raises a match index only
+     * on the reply to new entries, not on the reply to a heartbeat. A new leader accepts no command
+     * until its first entry is committed, so it would stay unavailable until the next election.
+     */
+    private void resendUnacknowledgedEntry() {
+        if (!heartbeatAccepted.getAndSet(false) || hasPendingDataRequests()) {
+            return;
+        }
+        FollowerInfo follower = getFollower();
+        long last = getRaftLog().getNextIndex() - 1;
+        if (follower.getNextIndex() > last && follower.getMatchIndex() < last) {
+            follower.setNextIndex(last);
+        }
+    }
+
     @Override
     public GrpcServicesImpl getServerRpc() {
         return (GrpcServicesImpl)
@@ -102,7 +124,7 @@ public class GuardedLogAppender extends GrpcLogAppender implements ReadLease.Fol
     @Override
     public long getWaitTimeMs() {
         resendLostEntries();
-
+        resendUnacknowledgedEntry();
         return super.getWaitTimeMs();
     }
 
