@@ -97,6 +97,9 @@ public class GuardedLogAppender extends GrpcLogAppender implements ReadLease.Fol
      * Sends the last entry again if its acknowledgement was lost. Ratis raises a match index only
      * on the reply to new entries, not on the reply to a heartbeat. A new leader accepts no command
      * until its first entry is committed, so it would stay unavailable until the next election.
+     *
+     * <p>A committed entry is not sent again. It needs no further acknowledgement, and a follower
+     * rejects an entry that it has committed.
      */
     private void resendUnacknowledgedEntry() {
         if (!heartbeatAccepted.getAndSet(false) || hasPendingDataRequests()) {
@@ -104,7 +107,9 @@ public class GuardedLogAppender extends GrpcLogAppender implements ReadLease.Fol
         }
         FollowerInfo follower = getFollower();
         long last = getRaftLog().getNextIndex() - 1;
-        if (follower.getNextIndex() > last && follower.getMatchIndex() < last) {
+        if (getRaftLog().getLastCommittedIndex() < last
+                && follower.getNextIndex() > last
+                && follower.getMatchIndex() < last) {
             follower.setNextIndex(last);
         }
     }
