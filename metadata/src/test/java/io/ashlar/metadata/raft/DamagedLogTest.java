@@ -65,8 +65,7 @@ class DamagedLogTest {
     }
 
     private RaftMetadataClient client() {
-        return new RaftMetadataClient(
-                List.of(config.self().address()), RaftMetadataClient.DEFAULT_LIMIT);
+        return new RaftMetadataClient(List.of(config.self().address()), TestGroup.START);
     }
 
     private int servers(Disk disk) {

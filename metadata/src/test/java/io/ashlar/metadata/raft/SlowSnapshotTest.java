@@ -54,6 +54,7 @@ class SlowSnapshotTest {
                         MetadataPeer.start(config, (why, cause) -> fail(why, cause), this::sync);
                 RaftMetadataClient client = client(peer, Duration.ofSeconds(20));
                 RaftMetadataClient hasty = client(peer, TERM.multipliedBy(3))) {
+            TestGroup.await(TestGroup.START, peer::leads);
             TestGroup.await(() -> client.submit(register(1, 1)) instanceof Answer.Registered);
             try (HeartbeatLoop heart = new HeartbeatLoop(client, 1)) {
                 TestGroup.await(() -> heart.beats() > 0);

@@ -34,7 +34,9 @@ import org.slf4j.LoggerFactory;
 public final class TestGroup implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration START = Duration.ofMinutes(1);
+
+    /** The timeout for a peer's start. The first start in a JVM is slow: it loads classes. */
+    static final Duration START = Duration.ofMinutes(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(TestGroup.class);
     private static final int LOWEST_PORT = 10_000;
@@ -95,9 +97,7 @@ public final class TestGroup implements AutoCloseable {
         return peers.stream().map(PeerAddress::address).toList();
     }
 
-    /**
-     * Starts all peers and waits for a leader. The first start in a JVM is slow: it loads classes.
-     */
+    /** Starts all peers and waits for a leader. */
     TestGroup startAll() {
         peers.forEach(p -> start(p.id()));
         await(START, () -> leading().isPresent());
@@ -205,7 +205,7 @@ public final class TestGroup implements AutoCloseable {
         await(TIMEOUT, condition);
     }
 
-    private static void await(Duration timeout, BooleanSupplier condition) {
+    static void await(Duration timeout, BooleanSupplier condition) {
         long end = System.nanoTime() + timeout.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > end) {

@@ -50,8 +50,7 @@ class TornLogTest {
     }
 
     private RaftMetadataClient client() {
-        return new RaftMetadataClient(
-                List.of(config.self().address()), RaftMetadataClient.DEFAULT_LIMIT);
+        return new RaftMetadataClient(List.of(config.self().address()), TestGroup.START);
     }
 
     @Test
