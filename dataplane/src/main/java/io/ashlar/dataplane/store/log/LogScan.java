@@ -1,11 +1,13 @@
 package io.ashlar.dataplane.store.log;
 
+import io.ashlar.dataplane.store.file.CachedBytes;
 import io.ashlar.dataplane.store.file.DeviceFile;
 import io.ashlar.dataplane.store.log.format.LogPosition;
 import io.ashlar.dataplane.store.log.format.RecordFrame;
 import io.ashlar.dataplane.store.log.format.SegmentHeader;
 import io.ashlar.dataplane.store.log.format.SegmentReader;
 import io.ashlar.dataplane.store.log.format.Superblock;
+import io.ashlar.dataplane.store.log.state.LogRange;
 import io.ashlar.dataplane.store.log.state.Segments;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,6 +15,8 @@ import java.nio.ByteOrder;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Scans the log in write order during recovery, from a given starting point to the first invalid
@@ -27,6 +31,9 @@ final class LogScan {
         void visit(RecordFrame frame, long at) throws IOException;
     }
 
+    /** The number of segment headers that are read from the disk concurrently. */
+    private static final int HEADERS_IN_FLIGHT = 128;
+
     private final Superblock superblock;
     private final DeviceFile log;
     private final Segments segments;
@@ -40,24 +47,45 @@ final class LogScan {
      * were already full before the checkpoint. Their headers cannot have changed, and each read
      * takes milliseconds on a large disk.
      *
+     * @param cache the log's page cache, if headers can be prefetched into it
      * @param segments the segment usage table as of the checkpoint
      * @param from the checkpoint's position in the log
      * @param synced the highest record number that the device's other files show to be durable
      */
-    LogScan(Superblock superblock, DeviceFile log, Segments segments, LogPosition from, long synced)
+    LogScan(
+            Superblock superblock,
+            DeviceFile log,
+            @Nullable CachedBytes cache,
+            Segments segments,
+            LogPosition from,
+            long synced)
             throws IOException {
         this.superblock = superblock;
         this.log = log;
         this.segments = segments;
         this.synced = synced;
-        ByteBuffer bytes = ByteBuffer.allocate(SegmentHeader.BYTES);
-        for (int i = 0; i < segments.count(); i++) {
-            bytes.clear();
-            boolean settled =
-                    segments.generation(i) != 0 && segments.generation(i) < from.generation();
-            if (!settled && log.read(bytes, segments.start(i)) == SegmentHeader.BYTES) {
-                SegmentHeader.decode(bytes.flip(), superblock.device(), i).ifPresent(this::found);
+        int[] unsettled =
+                IntStream.range(0, segments.count()).filter(i -> !isSettled(i, from)).toArray();
+        int prefetched = 0;
+        for (int n = 0; n < unsettled.length; n++) {
+            int end = Math.min(n + HEADERS_IN_FLIGHT, unsettled.length);
+            for (; cache != null && prefetched < end; prefetched++) {
+                new LogRange(segments.start(unsettled[prefetched]), SegmentHeader.BYTES)
+                        .prefetch(cache);
             }
+            readHeader(unsettled[n]);
+        }
+    }
+
+    private boolean isSettled(int segment, LogPosition from) {
+        long generation = segments.generation(segment);
+        return generation != 0 && generation < from.generation();
+    }
+
+    private void readHeader(int segment) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(SegmentHeader.BYTES);
+        if (log.read(bytes, segments.start(segment)) == SegmentHeader.BYTES) {
+            SegmentHeader.decode(bytes.flip(), superblock.device(), segment).ifPresent(this::found);
         }
     }
 

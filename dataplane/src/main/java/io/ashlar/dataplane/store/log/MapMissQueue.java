@@ -63,7 +63,7 @@ final class MapMissQueue {
     private record Pages(long first, long last) {
 
         static Optional<Pages> of(BlockRange range) {
-            long lastBlock = range.first() + range.count() - 1;
+            long lastBlock = range.end() - 1;
             return Optional.of(
                     new Pages(range.first() / Blocks.PER_PAGE, lastBlock / Blocks.PER_PAGE));
         }

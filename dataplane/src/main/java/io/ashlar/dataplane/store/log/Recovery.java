@@ -227,7 +227,13 @@ final class Recovery {
         long known = Math.max(mark.through(), table.clean() ? table.end() - 1 : 0);
         known = Math.max(known, root.position().number() - 1);
         LogScan scan =
-                new LogScan(device.superblock, device.log, device.segments, root.position(), known);
+                new LogScan(
+                        device.superblock,
+                        device.log,
+                        device.cached,
+                        device.segments,
+                        root.position(),
+                        known);
         PrefetchingReplay replay = new PrefetchingReplay();
         LogPosition end = scan.walk(root.position(), replay);
         replay.applyAll();

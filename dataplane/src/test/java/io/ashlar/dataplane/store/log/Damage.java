@@ -148,6 +148,7 @@ public enum Damage {
         new LogScan(
                         device.superblock,
                         device.log,
+                        device.cached,
                         new Segments(device.superblock),
                         LogPosition.START,
                         0)

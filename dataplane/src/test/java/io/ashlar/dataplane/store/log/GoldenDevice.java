@@ -65,7 +65,7 @@ record GoldenDevice(String name) {
         Superblock superblock = Recovery.superblock(disk);
         DeviceFile log = disk.open(LogFile.NAME).orElseThrow();
         Set<RecordType> types = EnumSet.noneOf(RecordType.class);
-        new LogScan(superblock, log, new Segments(superblock), LogPosition.START, 0)
+        new LogScan(superblock, log, null, new Segments(superblock), LogPosition.START, 0)
                 .walk(LogPosition.START, (frame, at) -> types.add(frame.record().type()));
         return types;
     }
