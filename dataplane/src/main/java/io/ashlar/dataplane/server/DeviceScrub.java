@@ -69,7 +69,8 @@ final class DeviceScrub {
             ScrubMetrics metrics) {
         this.store = store;
         this.file = file;
-        this.bytesPerStep = Math.max(1, settings.bytesPerSecond() * STEP.toMillis() / 1000);
+        long bytesPerSecond = ServerSizing.scrubRate(settings, store.capacityBytes());
+        this.bytesPerStep = Math.max(1, bytesPerSecond * STEP.toMillis() / 1000);
         this.pauseMillis = settings.pause().toMillis();
         this.reports = reports;
         this.metrics = metrics;

@@ -62,8 +62,8 @@ public record ServerConfig(
     public static final long DEFAULT_RESYNC = 512L << 20;
 
     /**
-     * The default block map cache: 1 GiB, allocated as blocks are written. It covers 256 GiB of
-     * data; further map pages are read from the device.
+     * The default block map cache on a small machine ({@link ServerSizing}): 1 GiB, allocated as
+     * blocks are written. It covers 256 GiB of data; further map pages are read from the device.
      */
     public static final long DEFAULT_MAP = 1L << 30;
 
@@ -212,14 +212,21 @@ public record ServerConfig(
      *
      * @param bytesPerSecond the read rate limit; 0 disables scrubbing
      * @param pause the time between the end of one round and the start of the next
+     * @param followsCapacity whether a large device gets a higher rate ({@link ServerSizing})
      */
-    public record Scrub(long bytesPerSecond, Duration pause) {
+    public record Scrub(long bytesPerSecond, Duration pause, boolean followsCapacity) {
 
-        /**
-         * The default: 16 MiB/s, with a pause of one day between rounds. Scrubbing one TiB then
-         * takes 18 hours.
-         */
+        /** 16 MiB/s, with a pause of one day between rounds. One TiB then takes 18 hours. */
         public static final Scrub DEFAULT = new Scrub(16L << 20, Duration.ofHours(24));
+
+        /** Like {@link #DEFAULT}, but faster on large devices. */
+        public static final Scrub AUTOMATIC =
+                new Scrub(DEFAULT.bytesPerSecond, DEFAULT.pause, true);
+
+        /** Creates settings with the same rate for every device. */
+        public Scrub(long bytesPerSecond, Duration pause) {
+            this(bytesPerSecond, pause, false);
+        }
     }
 
     /** Copies the lists and checks the bounds. */

@@ -14,6 +14,7 @@ import io.ashlar.dataplane.nbd.protocol.TlsMode;
 import io.ashlar.dataplane.server.Security;
 import io.ashlar.dataplane.server.ServerConfig;
 import io.ashlar.dataplane.server.ServerConfig.OneDevice;
+import io.ashlar.dataplane.server.ServerSizing;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.DrainServer;
 import io.ashlar.metadata.api.Command.RemoveServer;
@@ -183,17 +184,18 @@ final class ServerCommand implements Runnable {
             names = "--scrub-rate",
             paramLabel = "SIZE",
             description =
-                    "The bytes per second at which the daily scrub reads each device; 0"
-                            + " disables it (default: 16MiB).")
-    private ByteSize scrubRate = new ByteSize(ServerConfig.Scrub.DEFAULT.bytesPerSecond());
+                    "The bytes per second at which the scrub reads each device; 0 disables it"
+                            + " (default: 16MiB, and up to 128MiB on devices above 5TiB).")
+    private Optional<ByteSize> scrubRate = Optional.empty();
 
     @Option(
             names = "--map-memory",
             paramLabel = "SIZE",
             description =
                     "The maximum off-heap memory per device for caching its block map. "
-                            + "The map needs 4KiB for each 1MiB of data; what does not fit is read from disk on demand (default: 1GiB).")
-    private ByteSize mapMemory = new ByteSize(ServerConfig.DEFAULT_MAP);
+                            + "The map needs 4KiB for each 1MiB of data; what does not fit is read from disk on demand"
+                            + " (default: 1GiB, and more on a machine with over 8GiB per device).")
+    private Optional<ByteSize> mapMemory = Optional.empty();
 
     @Option(
             names = "--direct-writes",
@@ -280,9 +282,9 @@ final class ServerCommand implements Runnable {
                     shards,
                     Timing.DEFAULT,
                     resyncRate.bytes(),
-                    new ServerConfig.Scrub(scrubRate.bytes(), ServerConfig.Scrub.DEFAULT.pause()),
+                    scrub(),
                     security(),
-                    mapMemory.bytes(),
+                    mapBytes(),
                     new ServerConfig.Advertised(advertisePeer, advertiseNbd),
                     directWrites == OnOff.ON,
                     inlineIo == OnOff.ON,
@@ -290,6 +292,19 @@ final class ServerCommand implements Runnable {
         } catch (IllegalArgumentException e) {
             throw new StorageException(ErrorCode.INVALID, String.valueOf(e.getMessage()), e);
         }
+    }
+
+    private ServerConfig.Scrub scrub() {
+        ServerConfig.Scrub automatic = ServerConfig.Scrub.AUTOMATIC;
+        return scrubRate
+                .map(rate -> new ServerConfig.Scrub(rate.bytes(), automatic.pause()))
+                .orElse(automatic);
+    }
+
+    private long mapBytes() {
+        return mapMemory
+                .map(ByteSize::bytes)
+                .orElseGet(() -> ServerSizing.mapBytes(Math.max(1, devices.size())));
     }
 
     private Security security() {

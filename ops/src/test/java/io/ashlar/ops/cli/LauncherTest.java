@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +17,9 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -42,7 +47,19 @@ class LauncherTest {
         return Files.copy(LAUNCHER, folder.resolve("ashlar"));
     }
 
+    private Path installDistribution() throws IOException {
+        Files.createDirectories(scratch.resolve("lib"));
+        Files.writeString(scratch.resolve("lib/some.jar"), "");
+        return install(scratch.resolve("bin"));
+    }
+
     private List<String> start(Path launcher, List<String> words) throws Exception {
+        return start(launcher, words, Map.of(), 0);
+    }
+
+    private List<String> start(
+            Path launcher, List<String> words, Map<String, String> environment, int exitCode)
+            throws Exception {
         List<String> command = new ArrayList<>(List.of("bash", launcher.toString()));
         command.addAll(words);
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
@@ -55,9 +72,10 @@ class LauncherTest {
                                 "ASHLAR_DAEMON_JAVA_OPTS", "-Dfor=daemons -Xmx1g"));
         builder.environment().remove("HOME"); // as in a systemd unit without User=
         builder.environment().put("TMPDIR", scratch.toString());
+        builder.environment().putAll(environment);
         Process process = builder.start();
         List<String> lines = process.inputReader().readAllLines();
-        assertEquals(0, process.waitFor(), lines::toString);
+        assertEquals(exitCode, process.waitFor(), lines::toString);
         return lines;
     }
 
@@ -87,9 +105,7 @@ class LauncherTest {
 
     @Test
     void onlyDaemonsGetTheOptionsOfDaemons() throws Exception {
-        Path launcher = install(scratch.resolve("bin"));
-        Files.createDirectories(scratch.resolve("lib"));
-        Files.writeString(scratch.resolve("lib/some.jar"), "");
+        Path launcher = installDistribution();
         List<String> common = new ArrayList<>();
         for (OptionSpec option : ashlar().getCommandSpec().options()) {
             if (option.arity().min() > 0) {
@@ -121,13 +137,65 @@ class LauncherTest {
     /** They keep the list of all changed ranges in memory. */
     @Test
     void commandsThatCompareSnapshotsGetALargerHeap() throws Exception {
-        Path launcher = install(scratch.resolve("bin"));
-        Files.createDirectories(scratch.resolve("lib"));
-        Files.writeString(scratch.resolve("lib/some.jar"), "");
+        Path launcher = installDistribution();
         for (String command : List.of("diff", "revert")) {
             List<String> started = start(launcher, List.of("snapshot", command, "data@monday"));
             assertTrue(started.contains("-Xmx512m"), started::toString);
         }
+    }
+
+    private List<String> startServer(String memoryMib, String options, int exitCode)
+            throws Exception {
+        Map<String, String> environment =
+                Map.of("ASHLAR_MEMORY_MIB", memoryMib, "ASHLAR_DAEMON_JAVA_OPTS", options);
+        return start(installDistribution(), List.of("server"), environment, exitCode);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "512, 256, Serial",
+        "24000, 256, Serial",
+        "32000, 512, Serial",
+        "64000, 1024, G1",
+        "4000000, 8192, G1"
+    })
+    void aServersHeapFollowsTheMachine(String memoryMib, int heapMib, String collector)
+            throws Exception {
+        List<String> started = startServer(memoryMib, "", 0);
+
+        List<String> expected =
+                List.of(
+                        "-Xmx" + heapMib + "m",
+                        "-XX:MaxDirectMemorySize=" + heapMib + "m",
+                        "-Dashlar.memory.mib=" + memoryMib,
+                        "-XX:+Use" + collector + "GC");
+        assertTrue(started.containsAll(expected), started::toString);
+    }
+
+    /** The JVM refuses to start with two collectors. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"-XX:-UseSerialGC -XX:+UseZGC", "@options", "-XX:VMOptionsFile=options"})
+    void optionsThatReplaceTheSerialCollectorWorkOnALargeMachine(String options) throws Exception {
+        assertFalse(startServer("256000", options, 0).contains("-XX:+UseG1GC"));
+    }
+
+    @Test
+    void theDetectedMemoryEqualsTheLimitThatJavaDetects() throws Exception {
+        long bytes =
+                ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class)
+                        .getTotalMemorySize();
+
+        List<String> started = startServer("", "", 0);
+
+        assertTrue(started.contains("-Dashlar.memory.mib=" + (bytes >> 20)), started::toString);
+    }
+
+    @Test
+    void aMemorySizeWithAUnitIsRefused() throws Exception {
+        assertEquals(
+                List.of("ashlar: ASHLAR_MEMORY_MIB must be a number of MiB, such as 16384: 16G"),
+                startServer("16G", "", 1));
     }
 
     /** The list of jars exceeds a pipe's buffer, and SIGPIPE must not end the launcher. */
