@@ -32,6 +32,7 @@ final class ChannelFile implements DeviceFile {
     private Optional<ByteSource> onDisk = Optional.empty();
     private volatile Optional<DirectWriter> directWriter = Optional.empty();
     private Optional<CachedFile> cached = Optional.empty();
+    private Optional<DirectBatchReader> batchReader = Optional.empty();
 
     ChannelFile(Path path, FileChannel channel, Headroom headroom) throws IOException {
         this.headroom = headroom;
@@ -216,6 +217,21 @@ final class ChannelFile implements DeviceFile {
     }
 
     @Override
+    public Optional<BatchReader> batchReader() {
+        if (batchReader.isEmpty()) {
+            try {
+                batchReader = Optional.of(DirectBatchReader.open(path, this::isInFlight));
+            } catch (IOException | LinkageError e) {
+                LOG.debug(
+                        "batched direct reads are unavailable for {}, using the page cache: {}",
+                        path,
+                        Reason.of(e));
+            }
+        }
+        return batchReader.map(reader -> reader);
+    }
+
+    @Override
     public void sync() throws IOException {
         settle();
         channel.force(false); // fdatasync, which also syncs a changed length
@@ -225,6 +241,7 @@ final class ChannelFile implements DeviceFile {
     public void close() throws IOException {
         channel.close();
         directWriter.ifPresent(DirectWriter::close);
+        batchReader.ifPresent(DirectBatchReader::close);
         if (cached.isPresent()) {
             CachedFile bytes = cached.get();
             cached = Optional.empty(); // makes close() idempotent

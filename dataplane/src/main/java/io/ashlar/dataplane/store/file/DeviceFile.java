@@ -53,6 +53,15 @@ public interface DeviceFile extends ByteSource, ByteSink, AutoCloseable {
      */
     Optional<CachedBytes> cached(long length);
 
+    /**
+     * Returns a reader for batches of direct reads, or empty if the system does not support them.
+     * Like {@link #uncached}, call this right after opening the file. The reader is closed with
+     * this file.
+     */
+    default Optional<BatchReader> batchReader() {
+        return Optional.empty();
+    }
+
     /** Blocks until every write that returned before this call is on stable storage. */
     void sync() throws IOException;
 

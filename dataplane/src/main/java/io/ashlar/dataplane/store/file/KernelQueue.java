@@ -9,64 +9,22 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Submits direct writes with Linux native AIO. AIO is used because containers allow it, whereas
- * they often forbid io_uring. Killing the process does not cancel its writes: the kernel completes
- * them before the process exits.
+ * Submits direct writes with Linux native AIO. Killing the process does not cancel its writes: the
+ * kernel completes them before the process exits.
  */
 final class KernelQueue implements WriteQueue {
     private static final Logger LOG = LoggerFactory.getLogger(KernelQueue.class);
 
-    /** System calls that the C library does not wrap. */
-    private enum Call {
-        SETUP(206, 0),
-        DESTROY(207, 1),
-        SUBMIT(209, 2),
-        GET_EVENTS(208, 4);
-
-        private final int number;
-
-        Call(int onX86, int onArm) {
-            number = NativeFile.ARM ? onArm : onX86;
-        }
-
-        long with(long a, long b, long c, long d, long e) {
-            return SystemCall.SYSCALL.call(number, a, b, c, d, e);
-        }
-    }
-
-    // struct iocb
-    private static final int REQUEST_BYTES = 64;
-    private static final int TAG = 0;
-    private static final int OPCODE = 16;
-    private static final int DESCRIPTOR = 20;
-    private static final int ADDRESS = 24;
-    private static final int LENGTH = 32;
-    private static final int OFFSET = 40;
-    private static final short PWRITE = 1;
-
-    // struct io_event, which also starts with the tag
-    private static final int EVENT_BYTES = 32;
-    private static final int RESULT = 16;
-
-    private static final int INTERRUPTED = 4;
-
-    /**
-     * The magic numbers of ext4, XFS and btrfs, which keep the page cache coherent with direct
-     * writes. On FUSE, a read of an adjacent range can leave stale data in the cache.
-     */
-    private static final Set<Long> COHERENT = Set.of(0xEF53L, 0x58465342L, 0x9123683EL);
-
     private final Path path;
     private final NativeFile file;
     private final int alignment;
-    private final MemorySegment request = allocate(REQUEST_BYTES);
+    private final MemorySegment request = allocate(Aio.REQUEST_BYTES);
     private final MemorySegment requests = allocate(Long.BYTES);
-    private final MemorySegment events = allocate(DEPTH * EVENT_BYTES);
+    private final MemorySegment events = allocate(DEPTH * Aio.EVENT_BYTES);
     private final MemorySegment noTime = allocate(2 * Long.BYTES);
 
     /**
@@ -83,22 +41,11 @@ final class KernelQueue implements WriteQueue {
      * @throws IOException if the architecture or file system is not supported
      */
     KernelQueue(Path path) throws IOException {
-        if (!NativeFile.ARM && !NativeFile.X86) {
-            throw new IOException("Linux AIO is supported only on x86-64 and AArch64");
-        }
         this.path = path;
-        this.file = NativeFile.openToWriteDirect(path);
-        try {
-            if (!COHERENT.contains(file.fileSystem())) {
-                throw new IOException("the file system is not ext4, XFS or btrfs");
-            }
-        } catch (IOException e) {
-            file.close();
-            throw e;
-        }
+        this.file = Aio.supported(NativeFile.openToWriteDirect(path));
         this.alignment = file.directAlignment();
-        request.set(JAVA_SHORT, OPCODE, PWRITE);
-        request.set(JAVA_INT, DESCRIPTOR, file.descriptor());
+        request.set(JAVA_SHORT, Aio.OPCODE, Aio.PWRITE);
+        request.set(JAVA_INT, Aio.DESCRIPTOR, file.descriptor());
         requests.set(JAVA_LONG, 0, request.address());
     }
 
@@ -113,18 +60,18 @@ final class KernelQueue implements WriteQueue {
 
     @Override
     public boolean begin(ByteBuffer source, long at) {
-        request.set(JAVA_LONG, TAG, at);
-        request.set(JAVA_LONG, ADDRESS, MemorySegment.ofBuffer(source).address());
-        request.set(JAVA_LONG, LENGTH, source.remaining());
-        request.set(JAVA_LONG, OFFSET, at);
+        request.set(JAVA_LONG, Aio.TAG, at);
+        request.set(JAVA_LONG, Aio.ADDRESS, MemorySegment.ofBuffer(source).address());
+        request.set(JAVA_LONG, Aio.LENGTH, source.remaining());
+        request.set(JAVA_LONG, Aio.OFFSET, at);
         return (context != 0 || setUp())
-                && Call.SUBMIT.with(context, 1, requests.address(), 0, 0) == 1;
+                && Aio.SUBMIT.with(context, 1, requests.address(), 0, 0) == 1;
     }
 
     private boolean setUp() {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment made = arena.allocate(JAVA_LONG);
-            if (Call.SETUP.with(DEPTH, made.address(), 0, 0, 0) == 0) {
+            if (Aio.SETUP.with(DEPTH, made.address(), 0, 0, 0) == 0) {
                 context = made.get(JAVA_LONG, 0);
             } else if (!refused) {
                 refused = true;
@@ -146,20 +93,21 @@ final class KernelQueue implements WriteQueue {
     @Override
     public void collect(boolean wait, Listener listener) throws IOException {
         long timeout = wait ? 0 : noTime.address();
-        long count = Call.GET_EVENTS.with(context, wait ? 1 : 0, DEPTH, events.address(), timeout);
-        if (count < 0 && SystemCall.errno() != INTERRUPTED) {
+        long count = Aio.GET_EVENTS.with(context, wait ? 1 : 0, DEPTH, events.address(), timeout);
+        if (count < 0 && SystemCall.errno() != Aio.INTERRUPTED) {
             throw NativeFile.failed("io_getevents for", path);
         }
-        for (long event = 0; event < count * EVENT_BYTES; event += EVENT_BYTES) {
+        for (long event = 0; event < count * Aio.EVENT_BYTES; event += Aio.EVENT_BYTES) {
             listener.ended(
-                    events.get(JAVA_LONG, event + TAG), events.get(JAVA_LONG, event + RESULT));
+                    events.get(JAVA_LONG, event + Aio.TAG),
+                    events.get(JAVA_LONG, event + Aio.RESULT));
         }
     }
 
     @Override
     public void close() {
         if (context != 0) {
-            long _ = Call.DESTROY.with(context, 0, 0, 0, 0);
+            long _ = Aio.DESTROY.with(context, 0, 0, 0, 0);
         }
         file.close();
     }

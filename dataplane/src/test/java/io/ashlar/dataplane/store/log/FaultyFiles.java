@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.store.log;
 
+import io.ashlar.dataplane.store.file.BatchReader;
 import io.ashlar.dataplane.store.file.ByteSource;
 import io.ashlar.dataplane.store.file.CachedBytes;
 import io.ashlar.dataplane.store.file.DeviceFile;
@@ -39,6 +40,11 @@ final class FaultyFiles implements DeviceFiles {
 
         default Optional<CachedBytes> cached(String name, DeviceFile file, long length) {
             return file.cached(length);
+        }
+
+        /** Intercepts batched direct reads. {@code through} performs ordinary reads. */
+        default Optional<BatchReader> batchReader(DeviceFile file, BatchReader through) {
+            return Optional.of(through);
         }
 
         default void close(String name, DeviceFile file) throws IOException {
@@ -136,6 +142,11 @@ final class FaultyFiles implements DeviceFiles {
         @Override
         public Optional<CachedBytes> cached(long length) {
             return fault.cached(name, file, length);
+        }
+
+        @Override
+        public Optional<BatchReader> batchReader() {
+            return fault.batchReader(file, new PlainBatchReader(this));
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.store.log;
 
+import io.ashlar.dataplane.store.file.BatchReader;
 import io.ashlar.dataplane.store.file.ByteSource;
 import io.ashlar.dataplane.store.file.CachedBytes;
 import io.ashlar.dataplane.store.file.DeviceFile;
@@ -250,6 +251,11 @@ final class ForgetfulDisk implements DeviceFiles {
         @Override
         public Optional<CachedBytes> cached(long length) {
             return Optional.empty();
+        }
+
+        @Override
+        public Optional<BatchReader> batchReader() {
+            return Optional.of(new PlainBatchReader(this));
         }
 
         @Override

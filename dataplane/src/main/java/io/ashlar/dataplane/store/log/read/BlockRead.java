@@ -8,8 +8,12 @@ import io.ashlar.dataplane.store.file.CachedBytes;
 import io.ashlar.dataplane.store.log.format.BlockEntry;
 import io.ashlar.dataplane.store.log.state.MapPage;
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +27,13 @@ public final class BlockRead {
 
     static final int MAX_CACHED_BLOCKS = CachedBytes.MOST / Blocks.SIZE;
 
+    /** A run of {@code count} blocks, from block {@code first}, that is contiguous in the log. */
+    record Piece(int first, int count, long at) {
+        long end() {
+            return at + ((long) count << Blocks.SHIFT);
+        }
+    }
+
     private final ByteSource log;
     private final long[] at;
     private final long[] seqs;
@@ -30,7 +41,7 @@ public final class BlockRead {
     private byte @Nullable [] bytes;
     private final boolean[] bad;
 
-    /** For the first block of each run, whether the run has been read from the page cache. */
+    /** For the first block of each run, whether the run needs no further read. */
     private final boolean[] fetched;
 
     /** Creates a read of {@code count} blocks. Blocks that are not added read as zeros. */
@@ -93,6 +104,44 @@ public final class BlockRead {
             n++;
         }
         return n;
+    }
+
+    /** Returns a new list of the pieces that have not been fetched. */
+    List<Piece> missingPieces() {
+        List<Piece> pieces = new ArrayList<>();
+        int n;
+        for (int i = 0; i < at.length; i += n) {
+            n = contiguousBlocks(i);
+            if (at[i] != 0 && !fetched[i]) {
+                pieces.add(new Piece(i, n, at[i]));
+            }
+        }
+        return pieces;
+    }
+
+    /** Reads and verifies a piece if it is short and cached, and returns whether it was. */
+    boolean takeCached(CachedBytes cache, Piece piece) {
+        return piece.count <= MAX_CACHED_BLOCKS
+                && cache.read(
+                        piece.count << Blocks.SHIFT, piece.at, sink(piece.first, piece.count));
+    }
+
+    /** Copies a piece from {@code source}. It counts as fetched only if all checksums match. */
+    void takeIfValid(Piece piece, MemorySegment source, long offset) {
+        byte[] bytes = bytes();
+        MemorySegment.copy(
+                source,
+                ValueLayout.JAVA_BYTE,
+                offset,
+                bytes,
+                piece.first << Blocks.SHIFT,
+                piece.count << Blocks.SHIFT);
+        for (int i = piece.first; i < piece.first + piece.count; i++) {
+            if (Checksum.ofBlock(bytes, i << Blocks.SHIFT) != checksums[i]) {
+                return;
+            }
+        }
+        fetched[piece.first] = true;
     }
 
     /**

@@ -13,6 +13,7 @@ import io.ashlar.dataplane.store.log.task.IoTaskRunner;
 import io.ashlar.dataplane.store.log.write.LogTail;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
@@ -27,6 +28,7 @@ public final class Reads {
     private final Device device;
     private final LogTail tail;
     private final IoTaskRunner ioTasks;
+    private final Optional<ScatteredReads> scattered;
 
     private boolean probing;
 
@@ -34,6 +36,10 @@ public final class Reads {
         this.device = device;
         this.tail = tail;
         this.ioTasks = ioTasks;
+        this.scattered =
+                device.log
+                        .batchReader()
+                        .map(disk -> new ScatteredReads(disk, device.cached, device.readLatency));
     }
 
     public void blocks(MirrorState mirror, BlockRange range, Consumer<StoreAnswer> reply)
@@ -146,6 +152,9 @@ public final class Reads {
         /** Replies from the reading thread, which saves a handoff to the device thread. */
         @Override
         public void run() throws IOException {
+            if (!read.isShort()) {
+                scattered.ifPresent(direct -> direct.fetch(read));
+            }
             if (device.cached == null || read.isShort()) {
                 read.run();
             } else {

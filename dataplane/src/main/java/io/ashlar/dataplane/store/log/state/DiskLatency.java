@@ -4,8 +4,8 @@ import io.ashlar.dataplane.store.file.ByteSource;
 
 /**
  * Measures how long a device's reads, or its syncs, block on the disk. Reads on the fast path that
- * hit the page cache are not measured, and neither is the time in the store's own queues.
- * Thread-safe.
+ * hit the page cache are not measured, and neither is the time in the store's own queues. A batch
+ * of direct reads counts as one request. Thread-safe.
  */
 public final class DiskLatency {
 
