@@ -23,6 +23,7 @@ import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.metadata.model.FlushedPosition;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -109,6 +110,11 @@ public final class Mirror {
     /** Returns the mirror's persistent state, for status output. */
     public Standing standing() {
         return standing;
+    }
+
+    /** Returns the name of the mirror's volume, if the mirror exists on the device. */
+    public Optional<String> volumeName() {
+        return label == null ? Optional.empty() : Optional.of(label.volumeName());
     }
 
     /** Whether the mirror exists on the device. */

@@ -5,56 +5,80 @@ import io.ashlar.dataplane.nbd.protocol.RequestHeader;
 
 /**
  * Keeps one volume from filling the link and device queues that it shares with other volumes. While
- * two or more volumes on this server are busy, each of them has the same small limit on reads and
- * writes in flight, and further requests wait in their connections. A volume that is the only busy
- * one has no limit.
+ * another volume is busy, reads and writes that exceed the volume's {@link CongestionWindow} wait
+ * in their connections. A volume that is the only busy one has no limit.
  *
  * <p>There is one instance for each connection, confined to its loop. A connection may always have
- * one request in flight, so it never has to wait for another connection's requests to complete.
+ * one request in flight, so it never has to wait for another connection's requests to complete. If
+ * all its requests hang, it is exempt from the window until they have completed, so that the client
+ * can still use other extents.
  */
 final class FairShare {
 
-    /**
-     * The bytes that a volume may have in flight while other volumes are busy. This is the
-     * bandwidth-delay product of 10 Gbit/s and a round trip of 0.4 ms.
-     */
-    private static final long SHARE_BYTES = 512 << 10;
+    /** Runs a task later, on the connection's loop. */
+    interface Timer {
+        void schedule(Runnable task, long delayNanos);
+    }
 
-    /**
-     * Every read or write counts as at least this many bytes, which limits a volume's share to 32
-     * requests.
-     */
-    private static final long MIN_WEIGHT_BYTES = 16 << 10;
+    /** Every read or write counts as at least this many bytes, because each has a fixed cost. */
+    private static final long MIN_WEIGHT_BYTES = 8 << 10;
 
-    private final VolumeActivity.Volume volume;
+    private final VolumeLoads.Load load;
     private final Runnable wake;
+    private final Timer timer;
     private long own;
+    private long completions;
+    private long lastStartNanos;
+
+    /** The part of {@code own} that hangs. These requests began by {@code lastHungStartNanos}. */
+    private long hung;
+
+    private long lastHungStartNanos;
     private boolean refused;
+    private boolean checkScheduled;
 
     /**
      * Creates a share. {@code wake} runs, possibly spuriously, when a refused request may be
      * retried.
      */
-    FairShare(VolumeActivity.Volume volume, Runnable wake) {
-        this.volume = volume;
+    FairShare(VolumeLoads.Load load, Runnable wake, Timer timer) {
+        this.load = load;
         this.wake = wake;
+        this.timer = timer;
     }
 
     /** Returns whether a request may start. If not, the connection is woken later. */
     boolean admits(RequestHeader request) {
-        refused = own > 0 && weight(request) > 0 && volume.exceeds(SHARE_BYTES);
+        refused = own > 0 && hung == 0 && weight(request) > 0 && !load.admits();
+        if (refused && !checkScheduled) {
+            scheduleCheck();
+        }
         return !refused;
     }
 
-    /** Records that a request was submitted to the volume. */
-    void begun(RequestHeader request, long nowNanos) {
-        count(weight(request));
-        volume.markBusy(nowNanos);
+    /** Records that a request was submitted, and returns the round to pass to {@link #ended}. */
+    long begun(RequestHeader request, long nowNanos) {
+        long weight = weight(request);
+        if (weight == 0) {
+            return CongestionWindow.NO_ROUND;
+        }
+        own += weight;
+        lastStartNanos = nowNanos;
+        return load.begun(weight, hung > 0, nowNanos);
     }
 
     /** Records that a request has completed. */
-    void ended(RequestHeader request) {
-        count(-weight(request));
+    void ended(RequestHeader request, long round, long startNanos, long nowNanos) {
+        long weight = weight(request);
+        if (weight == 0) {
+            return;
+        }
+        own -= weight;
+        completions++;
+        if (hung > 0 && startNanos - lastHungStartNanos <= 0) {
+            hung = Math.max(0, hung - weight);
+        }
+        load.ended(weight, round, startNanos, nowNanos);
         if (refused) {
             wake.run();
         }
@@ -62,13 +86,28 @@ final class FairShare {
 
     /** Releases the share of a closed connection. {@link #ended} must not be called afterwards. */
     void close() {
-        count(-own);
-        volume.leave();
+        refused = false;
+        load.leave(own);
     }
 
-    private void count(long bytes) {
-        own += bytes;
-        volume.count(bytes);
+    private void scheduleCheck() {
+        checkScheduled = true;
+        long before = completions;
+        timer.schedule(() -> checkProgress(before), load.overdueNanos());
+    }
+
+    private void checkProgress(long completionsBefore) {
+        checkScheduled = false;
+        if (!refused) {
+            return;
+        }
+        if (completions == completionsBefore) {
+            hung = own;
+            lastHungStartNanos = lastStartNanos;
+            wake.run();
+        } else {
+            scheduleCheck();
+        }
     }
 
     private static long weight(RequestHeader request) {

@@ -8,6 +8,7 @@ import io.ashlar.common.metrics.Metrics;
 import io.ashlar.dataplane.loop.Buffers;
 import io.ashlar.dataplane.loop.Transport;
 import io.ashlar.dataplane.nbd.protocol.TlsMode;
+import io.ashlar.dataplane.volume.VolumeActivity;
 import io.ashlar.dataplane.volume.VolumeDirectory;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -72,9 +73,36 @@ public final class NbdServer implements AutoCloseable {
             Optional<SslContext> tls,
             NbdLimits limits,
             Metrics metrics) {
+        this(loops, directory, rules, tls, limits, metrics, new VolumeActivity());
+    }
+
+    /**
+     * Creates a server that does not listen yet, and that also limits a volume for the sake of the
+     * volumes that other components report to {@code activity}.
+     */
+    public NbdServer(
+            EventLoopGroup loops,
+            VolumeDirectory directory,
+            AccessRules rules,
+            Optional<SslContext> tls,
+            NbdLimits limits,
+            Metrics metrics,
+            VolumeActivity activity) {
+        this(
+                loops,
+                ServerContext.of(
+                        directory,
+                        rules,
+                        tls,
+                        limits,
+                        new NbdMetrics(metrics),
+                        VolumeLoads.standard(activity)));
+    }
+
+    NbdServer(EventLoopGroup loops, ServerContext service) {
         this.loops = loops;
-        this.service = ServerContext.of(directory, rules, tls, limits, new NbdMetrics(metrics));
-        rules.onChange(() -> broadcast(DisconnectRequest.FORBIDDEN));
+        this.service = service;
+        service.rules().onChange(() -> broadcast(DisconnectRequest.FORBIDDEN));
     }
 
     /**

@@ -17,7 +17,7 @@ record ServerContext(
         NbdMetrics metrics,
         HandshakeGate gate,
         ByteBudget budget,
-        VolumeActivity activity,
+        VolumeLoads loads,
         Map<EventLoop, BytePool> pools,
         Map<EventLoop, Wakefulness> watched) {
 
@@ -26,7 +26,8 @@ record ServerContext(
             AccessRules rules,
             Optional<SslContext> tls,
             NbdLimits limits,
-            NbdMetrics metrics) {
+            NbdMetrics metrics,
+            VolumeLoads loads) {
         HandshakeGate gate = new HandshakeGate(limits.handshakes(), metrics);
         ByteBudget budget =
                 new ByteBudget(
@@ -42,7 +43,7 @@ record ServerContext(
                 metrics,
                 gate,
                 budget,
-                new VolumeActivity(),
+                loads,
                 new ConcurrentHashMap<>(),
                 new ConcurrentHashMap<>());
     }

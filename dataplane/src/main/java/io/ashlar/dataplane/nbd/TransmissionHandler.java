@@ -92,8 +92,9 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
         this.outbox = new Outbox(channel, window, this::drain);
         FairShare share =
                 new FairShare(
-                        service.activity().enter(volume.info().name(), volume.loop()),
-                        this::pumpSoon);
+                        service.loads().enter(volume.info().name(), volume.loop()),
+                        this::pumpSoon,
+                        this::schedule);
         this.transmission =
                 new Transmission(
                         session, volume, input, window, share, outbox, this, metrics, clients);
@@ -401,6 +402,10 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
             pool.dropStalled(System.nanoTime(), stallNanos);
             watchForStalls();
         }
+    }
+
+    private void schedule(Runnable task, long delayNanos) {
+        var _ = channel.eventLoop().schedule(task, delayNanos, TimeUnit.NANOSECONDS);
     }
 
     private void pumpSoon() {

@@ -163,7 +163,8 @@ public final class StorageServer implements AutoCloseable {
                                 config.security().access(),
                                 config.security().tls().map(TlsContexts::clients),
                                 NbdLimits.standard(),
-                                metrics));
+                                metrics,
+                                hosted.activity()));
         nbd.start(listeners());
         int port = ((InetSocketAddress) nbd.addresses().getFirst()).getPort();
         nbdAddress = config.nbdAt(port);

@@ -2,6 +2,7 @@ package io.ashlar.dataplane.shard;
 
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.dataplane.store.DeviceStore;
+import io.ashlar.dataplane.volume.VolumeActivity;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +20,7 @@ public final class Devices {
     private final Map<DeviceId, DeviceStore> stores = new ConcurrentHashMap<>();
     private final DeviceBacklog backlog =
             new DeviceBacklog(Runtime.getRuntime().maxMemory() / SHARE);
+    private final VolumeActivity activity = new VolumeActivity();
 
     /** Creates the set from the devices that are open. */
     public Devices(Collection<? extends DeviceStore> opened) {
@@ -38,6 +40,11 @@ public final class Devices {
     /** Returns the write backlog that all devices share. */
     DeviceBacklog backlog() {
         return backlog;
+    }
+
+    /** Returns the tracker to which the mirrors on these devices report reads and writes. */
+    public VolumeActivity activity() {
+        return activity;
     }
 
     /** Returns all devices. */

@@ -18,6 +18,7 @@ import io.ashlar.dataplane.store.DeviceStore;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
+import io.ashlar.dataplane.volume.VolumeActivity;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.InSyncMirror;
 import java.util.ArrayList;
@@ -45,7 +46,7 @@ public final class MirrorHost {
             new StoreAnswer.Failed(
                     ErrorCode.INVALID, "the write backlog of the server's devices is full");
 
-    private record Hosted(Mirror mirror, DeviceStore device) {}
+    private record Hosted(Mirror mirror, DeviceStore device, VolumeActivity.Reporter activity) {}
 
     private final Shard shard;
     private final Local local;
@@ -70,7 +71,8 @@ public final class MirrorHost {
                 stored.id(),
                 new Hosted(
                         Mirror.recovered(stored, local.timing(), new Port(device, stored.id())),
-                        device));
+                        device,
+                        devices.activity().reporter()));
     }
 
     /** Returns the mirrors that exist on this shard. */
@@ -114,6 +116,7 @@ public final class MirrorHost {
         }
         if (hosted != null) {
             hint(hosted.device(), path, message);
+            reportActivity(hosted, message.request());
             hosted.mirror().received(number(path), message);
         } else if (!(message.request() instanceof MirrorRequest.Fence)) {
             say(path, notHere(message, "on server " + local.server()));
@@ -129,6 +132,18 @@ public final class MirrorHost {
             device.expectReads(message.mirror(), path instanceof ReplyPath.Here);
         } else if (message.request() instanceof MirrorRequest.Read) {
             device.expectReads(message.mirror(), true);
+        }
+    }
+
+    /**
+     * Marks the mirror's volume as busy. Snapshot reads do not count, because a clone would then
+     * appear to compete with its origin.
+     */
+    private static void reportActivity(Hosted hosted, MirrorRequest request) {
+        if (request instanceof MirrorRequest.Write || request instanceof MirrorRequest.Read) {
+            hosted.mirror()
+                    .volumeName()
+                    .ifPresent(name -> hosted.activity().markBusy(name, System.nanoTime()));
         }
     }
 
@@ -150,7 +165,10 @@ public final class MirrorHost {
         }
         Port port = new Port(device.get(), message.mirror());
         Hosted hosted =
-                new Hosted(Mirror.absent(message.mirror(), local.timing(), port), device.get());
+                new Hosted(
+                        Mirror.absent(message.mirror(), local.timing(), port),
+                        device.get(),
+                        devices.activity().reporter());
         mirrors.put(message.mirror(), hosted);
         return hosted;
     }

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.dataplane.Await;
 import io.ashlar.dataplane.nbd.protocol.Dialect;
+import io.ashlar.dataplane.volume.VolumeActivity;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
@@ -25,7 +27,8 @@ final class DeferredRequestsTest {
     @Test
     @Timeout(60)
     void aClientThatLeavesIsSeenToAndNothingOfItIsExecutedLater() throws Exception {
-        try (TestServer server = TestServer.open(directory)) {
+        VolumeLoads neverOverdue = new VolumeLoads(new VolumeActivity(), Duration.ofHours(1), 0);
+        try (TestServer server = TestServer.sharing(directory, neverOverdue)) {
             var volume = server.directory.add("v", 64 << 20);
             server.directory.add("n", 1 << 20);
             Queue<Runnable> held = new ConcurrentLinkedQueue<>();
@@ -44,6 +47,24 @@ final class DeferredRequestsTest {
             volume.loop().submit(() -> held.forEach(Runnable::run)).sync();
 
             assertEquals(asked, volume.loop().submit(volume.steering().requests::get).get());
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void deferredRequestsBeginIfThoseInFlightHang() throws Exception {
+        VolumeActivity activity = new VolumeActivity();
+        activity.reporter().markBusy("n", System.nanoTime() + Duration.ofHours(1).toNanos());
+        try (TestServer server = TestServer.sharing(directory, VolumeLoads.standard(activity))) {
+            var volume = server.directory.add("v", 64 << 20);
+            try (RawClient client = RawClient.attach(server.address(), "v", Dialect.SIMPLE)) {
+                volume.steering().replies = _ -> {};
+                for (int i = 0; i < WRITES; i++) {
+                    client.write(0, i, (long) i * BYTES, new byte[BYTES]);
+                }
+
+                Await.until(() -> volume.steering().requests.get() == WRITES);
+            }
         }
     }
 }

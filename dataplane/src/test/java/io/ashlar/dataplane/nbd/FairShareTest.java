@@ -1,26 +1,38 @@
 package io.ashlar.dataplane.nbd;
 
+import static io.ashlar.dataplane.nbd.CongestionWindow.NO_ROUND;
+import static io.ashlar.dataplane.nbd.QueueModel.MILLI;
+import static io.ashlar.dataplane.nbd.QueueModel.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.dataplane.nbd.protocol.RequestHeader;
+import io.ashlar.dataplane.volume.VolumeActivity;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
 final class FairShareTest {
 
-    private static final long MILLI = 1_000_000;
     private static final Executor LOOP = Runnable::run;
-    private static final RequestHeader WRITE = new RequestHeader(0, 1, 0, 0, 128 << 10);
+
+    /** Four of these fill the initial window. */
+    private static final RequestHeader WRITE = new RequestHeader(0, 1, 0, 0, 32 << 10);
+
     private static final RequestHeader SHORT_READ = new RequestHeader(0, 0, 0, 0, 512);
     private static final RequestHeader FLUSH = new RequestHeader(0, 3, 0, 0, 0);
     private static final int ALL = 100;
 
-    private final VolumeActivity neighbours = new VolumeActivity();
+    private final VolumeActivity activity = new VolumeActivity();
+    private final VolumeLoads loads = new VolumeLoads(activity, QueueModel.OVERDUE, 0);
+    private final Queue<Runnable> timers = new ArrayDeque<>();
     private int woken;
 
     private FairShare connect(String volume) {
-        return new FairShare(neighbours.enter(volume, LOOP), () -> woken++);
+        return new FairShare(
+                loads.enter(volume, LOOP), () -> woken++, (task, _) -> timers.add(task));
     }
 
     private static int admitted(FairShare share, RequestHeader request, long now) {
@@ -31,12 +43,19 @@ final class FairShareTest {
         return count;
     }
 
+    private static void complete(FairShare share, int writes, long start) {
+        for (int i = 0; i < writes; i++) {
+            share.ended(WRITE, NO_ROUND, start, start + MILLI);
+        }
+    }
+
     @Test
     void aVolumeWithoutBusyNeighboursHasNoBound() {
         connect("idle").begun(WRITE, 0);
+        activity.reporter().markBusy("greedy", 2 * SECOND);
 
-        assertEquals(ALL, admitted(connect("greedy"), WRITE, 200 * MILLI));
-        assertEquals(ALL, admitted(connect("greedy"), WRITE, 220 * MILLI));
+        assertEquals(ALL, admitted(connect("greedy"), WRITE, 2 * SECOND));
+        assertEquals(ALL, admitted(connect("greedy"), WRITE, 2 * SECOND + 20 * MILLI));
     }
 
     @Test
@@ -45,15 +64,15 @@ final class FairShareTest {
         FairShare greedy = connect("greedy");
         assertEquals(4, admitted(greedy, WRITE, MILLI));
 
-        greedy.ended(WRITE);
+        complete(greedy, 1, MILLI);
 
         assertEquals(1, woken);
         assertEquals(1, admitted(greedy, WRITE, 50 * MILLI));
         assertTrue(greedy.admits(FLUSH));
-        assertEquals(32, admitted(connect("third"), SHORT_READ, 50 * MILLI));
+        assertEquals(16, admitted(connect("third"), SHORT_READ, 50 * MILLI));
 
-        greedy.ended(WRITE);
-        assertEquals(ALL, admitted(greedy, WRITE, 200 * MILLI), "the others have fallen silent");
+        complete(greedy, 1, MILLI);
+        assertEquals(ALL, admitted(greedy, WRITE, 2 * SECOND), "the others have fallen silent");
     }
 
     @Test
@@ -67,5 +86,37 @@ final class FairShareTest {
         first.close();
 
         assertEquals(3, admitted(second, WRITE, MILLI));
+    }
+
+    @Test
+    void aConnectionHasNoBoundUntilItsHungRequestsHaveCompleted() {
+        connect("modest").begun(WRITE, 0);
+        FairShare share = connect("v");
+        assertEquals(4, admitted(share, WRITE, MILLI));
+
+        timers.remove().run();
+
+        assertEquals(1, woken);
+        assertEquals(ALL, admitted(share, WRITE, 101 * MILLI));
+        complete(share, ALL / 2, 101 * MILLI);
+        complete(share, 3, MILLI);
+        assertTrue(share.admits(WRITE));
+        complete(share, 1, MILLI);
+        assertFalse(share.admits(WRITE));
+    }
+
+    @Test
+    void requestsDoNotHangWhileOthersComplete() {
+        connect("modest").begun(WRITE, 0);
+        FairShare share = connect("v");
+        assertEquals(4, admitted(share, WRITE, MILLI));
+        complete(share, 1, MILLI);
+        assertEquals(1, admitted(share, WRITE, 2 * MILLI));
+
+        timers.remove().run();
+        assertFalse(share.admits(WRITE));
+
+        timers.remove().run();
+        assertTrue(share.admits(WRITE));
     }
 }

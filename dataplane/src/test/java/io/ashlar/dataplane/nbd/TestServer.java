@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.ashlar.common.metrics.Metrics;
 import io.ashlar.dataplane.loop.Transport;
 import io.ashlar.dataplane.nbd.protocol.TlsMode;
+import io.ashlar.dataplane.volume.VolumeActivity;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.ssl.SslContext;
 import java.net.InetAddress;
@@ -30,8 +31,22 @@ final class TestServer implements AutoCloseable {
             AccessRules rules,
             TlsMode tls,
             Optional<SslContext> context) {
+        this(scratch, limits, rules, tls, context, VolumeLoads.standard(new VolumeActivity()));
+    }
+
+    private TestServer(
+            Path scratch,
+            NbdLimits limits,
+            AccessRules rules,
+            TlsMode tls,
+            Optional<SslContext> context,
+            VolumeLoads loads) {
         socket = scratch.resolve("nbd.sock");
-        server = new NbdServer(loops, directory, rules, context, limits, all);
+        server =
+                new NbdServer(
+                        loops,
+                        ServerContext.of(
+                                directory, rules, context, limits, new NbdMetrics(all), loads));
         server.start(
                 List.of(
                         new NbdListener(
@@ -45,6 +60,16 @@ final class TestServer implements AutoCloseable {
 
     static TestServer limited(Path scratch, NbdLimits limits) {
         return new TestServer(scratch, limits, AccessRules.OPEN, TlsMode.OFF, Optional.empty());
+    }
+
+    static TestServer sharing(Path scratch, VolumeLoads loads) {
+        return new TestServer(
+                scratch,
+                NbdLimits.standard(),
+                AccessRules.OPEN,
+                TlsMode.OFF,
+                Optional.empty(),
+                loads);
     }
 
     static TestServer ruled(Path scratch, AccessRules rules) {

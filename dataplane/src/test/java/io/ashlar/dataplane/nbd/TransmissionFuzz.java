@@ -15,6 +15,7 @@ import io.ashlar.dataplane.nbd.protocol.Replies;
 import io.ashlar.dataplane.nbd.protocol.RequestHeader;
 import io.ashlar.dataplane.nbd.protocol.RequestReader;
 import io.ashlar.dataplane.nbd.protocol.Session;
+import io.ashlar.dataplane.volume.VolumeActivity;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -135,7 +136,10 @@ public final class TransmissionFuzz implements FuzzTarget {
                             inflow,
                             window,
                             new FairShare(
-                                    new VolumeActivity().enter("fuzz", Runnable::run), () -> {}),
+                                    VolumeLoads.standard(new VolumeActivity())
+                                            .enter("fuzz", Runnable::run),
+                                    () -> {},
+                                    (_, _) -> {}),
                             outbox,
                             this,
                             METRICS,

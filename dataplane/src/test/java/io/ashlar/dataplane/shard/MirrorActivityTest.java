@@ -1,0 +1,139 @@
+package io.ashlar.dataplane.shard;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.block.BlockRange;
+import io.ashlar.common.block.BlockSet;
+import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.crypt.MasterKeys;
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.journal.Change;
+import io.ashlar.dataplane.journal.JournalRecord;
+import io.ashlar.dataplane.journal.Position;
+import io.ashlar.dataplane.lease.ControlPlane;
+import io.ashlar.dataplane.lease.CopyShare;
+import io.ashlar.dataplane.lease.Local;
+import io.ashlar.dataplane.loop.Transport;
+import io.ashlar.dataplane.message.MirrorRequest;
+import io.ashlar.dataplane.message.Timing;
+import io.ashlar.dataplane.message.ToMirror;
+import io.ashlar.dataplane.store.MirrorLabel;
+import io.ashlar.dataplane.store.Standing;
+import io.ashlar.dataplane.store.StoredMirror;
+import io.ashlar.dataplane.store.log.DeviceFormat;
+import io.ashlar.dataplane.store.log.LogStore;
+import io.ashlar.dataplane.volume.VolumeActivity;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.VolumeView;
+import io.netty.channel.EventLoopGroup;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks which requests to a mirror make its volume count as busy on the mirror's server. */
+final class MirrorActivityTest implements ControlPlane {
+
+    private static final ClusterId CLUSTER = new ClusterId(new UUID(1, 2));
+    private static final MirrorId MIRROR = new MirrorId(4);
+    private static final BlockRange BLOCK = new BlockRange(0, 1);
+    private static final MirrorLabel LABEL =
+            new MirrorLabel(CLUSTER, new VolumeId(2), "v", 1 << 20, new ExtentId(3), 0, 256);
+    private static final MirrorRequest WRITE =
+            new MirrorRequest.Write(
+                    new JournalRecord.Write(new Position(1, 1), new Change.Zero(BLOCK, true), 0));
+
+    @TempDir private Path directory;
+
+    @Test
+    void aWriteIsSeenByOtherVolumes() throws Exception {
+        assertTrue(hasBusyNeighbour("other", WRITE));
+    }
+
+    @Test
+    void aReadIsSeenByOtherVolumes() throws Exception {
+        assertTrue(hasBusyNeighbour("other", new MirrorRequest.Read(1, BLOCK)));
+    }
+
+    @Test
+    void aVolumeIsNotItsOwnNeighbour() throws Exception {
+        assertFalse(hasBusyNeighbour("v", WRITE));
+    }
+
+    @Test
+    void aHeartbeatDoesNotCount() throws Exception {
+        assertFalse(hasBusyNeighbour("other", new MirrorRequest.Ask(1, 0)));
+    }
+
+    private boolean hasBusyNeighbour(String volume, MirrorRequest request) throws Exception {
+        DeviceFormat.format(
+                directory, new DeviceId(new UUID(3, 4)), CLUSTER, ByteSize.parse("32MiB"));
+        EventLoopGroup loops = Transport.best().loops(1);
+        try (LogStore device = LogStore.open(directory, CLUSTER)) {
+            Devices devices = new Devices(List.of(device));
+            Local local =
+                    new Local(
+                            CLUSTER,
+                            new ServerId("here"),
+                            7,
+                            Timing.DEFAULT,
+                            new CopyShare(1 << 30),
+                            MasterKeys.NONE);
+            Shard shard =
+                    new Shard(
+                            0,
+                            loops.next(),
+                            local,
+                            devices,
+                            (_, _, _, _) -> () -> {},
+                            this,
+                            (_, _) -> {});
+            StoredMirror stored =
+                    new StoredMirror(
+                            MIRROR, LABEL, Standing.NEW, Position.START, new BlockSet(), List.of());
+            long before = System.nanoTime();
+            shard.loop().submit(() -> shard.mirrors().recovered(device, stored)).get();
+            ToMirror message = new ToMirror(MIRROR, 1, 1, request);
+            shard.loop()
+                    .submit(() -> shard.mirrors().received(new ReplyPath.Here(shard), message))
+                    .get();
+
+            VolumeActivity.Reporter reporter = devices.activity().reporter();
+            reporter.markBusy(volume, before);
+            return reporter.othersBusy();
+        } finally {
+            loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
+        }
+    }
+
+    // ---- ControlPlane: a shard without volumes asks for nothing ----
+
+    @Override
+    public void submit(Command command, Consumer<Answer> answer) {}
+
+    @Override
+    public void advance(Command.AdvanceSnapshot step, Consumer<Answer> answer) {}
+
+    @Override
+    public void propose(
+            Command.MemberChange change,
+            BiConsumer<Command.MemberChange, Answer.MemberResult> answer) {}
+
+    @Override
+    public void acquire(VolumeId volume, Consumer<Answer> answer) {}
+
+    @Override
+    public void read(VolumeId volume, Consumer<Optional<Optional<VolumeView>>> view) {}
+}
