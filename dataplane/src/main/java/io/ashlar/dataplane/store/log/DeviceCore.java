@@ -122,7 +122,7 @@ final class DeviceCore {
         this.appender = new Appender(tail, checkpoint);
         this.housekeeping =
                 new Housekeeping(
-                        device, tail, space, checkpoint, appender, options.checkpointBytes());
+                        device, tail, space, checkpoint, appender, ioTasks, options.checkpointBytes());
         this.shrinker =
                 new LogShrinker(
                         device, tail, space, reservation, durability, housekeeping.compaction());
@@ -531,7 +531,7 @@ final class DeviceCore {
                 return;
             }
             appender.append(mirror, pendingRecord.record(), pendingRecord.payload());
-            housekeeping.appended();
+            housekeeping.appended(bytes);
             tail.bypass().recordAppend(mirror.row.id(), pendingRecord.payload().length);
             shrinker.written(pendingRecord.payload().length);
             appended.add(reply);
@@ -647,7 +647,7 @@ final class DeviceCore {
 
     /** Returns whether there is no background work, waiting request or need for cleaning. */
     boolean isIdle() {
-        return !busy() && parked.isEmpty() && mapMisses.isEmpty() && !space.isShort();
+        return !busy() && parked.isEmpty() && mapMisses.isEmpty() && !space.isVeryShort();
     }
 
     /** Returns whether parked requests wait for a running sync or checkpoint. */

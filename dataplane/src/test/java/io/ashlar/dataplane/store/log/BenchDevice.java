@@ -31,6 +31,8 @@ final class BenchDevice implements IoTaskRunner {
     private final DeviceCore core;
     private final Device device;
     private final ArrayDeque<IoTask> syncs = new ArrayDeque<>();
+    private boolean holdsBackground;
+    private int heldBackground;
 
     BenchDevice(DeviceFiles files, DeviceEnvironment environment) throws IOException {
         this(files, environment, OPTIONS);
@@ -88,6 +90,20 @@ final class BenchDevice implements IoTaskRunner {
         return core.availableBytes();
     }
 
+    /** Returns the bytes that the cleaner has moved. */
+    long cleanedBytes() {
+        return core.use().cleanedBytes();
+    }
+
+    /** From now on, background tasks never complete. */
+    void holdBackgroundTasks() {
+        holdsBackground = true;
+    }
+
+    int heldBackgroundTasks() {
+        return heldBackground;
+    }
+
     /** Returns whether requests are waiting for space. */
     boolean parked() {
         return core.parked();
@@ -136,7 +152,11 @@ final class BenchDevice implements IoTaskRunner {
 
     @Override
     public void background(IoTask task) {
-        execute(task);
+        if (holdsBackground) {
+            heldBackground++;
+        } else {
+            execute(task);
+        }
     }
 
     @Override

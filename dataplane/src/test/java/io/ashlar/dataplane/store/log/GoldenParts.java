@@ -69,7 +69,8 @@ final class GoldenParts implements IoTaskRunner {
     }
 
     void clean() throws IOException {
-        Cleaner cleaner = new Cleaner(device, tail, appender);
+        // With chunks of one record, the bytes do not depend on how the cleaner merges records.
+        Cleaner cleaner = new Cleaner(device, tail, appender, this, 1);
         cleaner.pick(1);
         cleaner.step(Long.MAX_VALUE);
         durability.await(answer -> {});
@@ -88,7 +89,7 @@ final class GoldenParts implements IoTaskRunner {
 
     @Override
     public void background(IoTask task) {
-        throw new AssertionError("nobody verifies");
+        sync(task);
     }
 
     @Override

@@ -94,13 +94,14 @@ public final class SegmentReader {
     }
 
     /**
-     * If filling the buffer fails, reads only the requested bytes: the bad sector may lie beyond
+     * Fills the buffer, but not beyond the segment's end, because the next segment may be receiving
+     * direct writes. If that fails, reads only the requested bytes: the bad sector may lie beyond
      * them.
      */
     private void fill(long at, int length) throws IOException {
         windowAt = at;
         try {
-            log.read(window.clear(), at);
+            log.read(window.clear().limit(Math.clamp(end - at, 0, WINDOW)), at);
         } catch (IOException e) {
             log.read(window.clear().limit(length), at);
         }

@@ -1,34 +1,22 @@
 package io.ashlar.dataplane.store.log.gc;
 
 import io.ashlar.common.block.Blocks;
-import io.ashlar.common.block.Checksum;
-import io.ashlar.common.id.MirrorId;
-import io.ashlar.dataplane.journal.Position;
-import io.ashlar.dataplane.store.log.format.BlockEntry;
-import io.ashlar.dataplane.store.log.format.LogRecord;
-import io.ashlar.dataplane.store.log.format.MapRoot;
-import io.ashlar.dataplane.store.log.format.PayloadBlocks;
-import io.ashlar.dataplane.store.log.format.RecordFrame;
-import io.ashlar.dataplane.store.log.format.RecordType;
 import io.ashlar.dataplane.store.log.format.SegmentReader;
-import io.ashlar.dataplane.store.log.state.BlockMap;
 import io.ashlar.dataplane.store.log.state.Device;
-import io.ashlar.dataplane.store.log.state.MapPage;
-import io.ashlar.dataplane.store.log.state.MirrorState;
-import io.ashlar.dataplane.store.log.state.StoredPage;
+import io.ashlar.dataplane.store.log.task.IoTaskRunner;
 import io.ashlar.dataplane.store.log.write.Appender;
 import io.ashlar.dataplane.store.log.write.LogTail;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
 /**
  * The log's garbage collector. It picks a segment (the victim) and appends that segment's live data
- * to the log again, so that the next checkpoint can free the segment. It works record by record on
- * the device thread, between requests.
+ * to the log again, so that the next checkpoint can free the segment. It works in small steps on
+ * the device thread, between requests. The victim is read in chunks, and the blocks of each chunk
+ * are appended in volume order, which reduces fragmentation.
  *
  * <p>Live data consists of:
  *
@@ -50,12 +38,10 @@ public final class Cleaner {
     /** The budget charged for loading a map page, which takes about 0.1 ms. */
     private static final long FETCH_COST = 64 << 10;
 
-    /** A record is split to fill the current segment only if at least this much of it remains. */
-    private static final long MIN_SPLIT_BYTES = 64 << 10;
-
     private final Device device;
     private final LogTail tail;
-    private final Appender appender;
+    private final Relocator relocator;
+    private final ChunkReader chunks;
 
     private Optional<Victim> victim = Optional.empty();
     private long movedBytes;
@@ -63,21 +49,36 @@ public final class Cleaner {
     private static final class Victim {
         final int segment;
         final long generation;
-        final SegmentReader reader;
-        long at;
+        final double utilization;
 
-        Victim(int segment, long generation, SegmentReader reader, long at) {
+        /** Verifies the changes that are moved as whole records. */
+        final SegmentReader reader;
+
+        /** The chunk in progress. It has records or blocks left. */
+        Optional<Chunk> chunk = Optional.empty();
+
+        /** The first chunk that has not been taken. */
+        Optional<Chunk.Start> next;
+
+        Victim(Device device, int segment) {
+            long start = device.segments.start(segment);
+            long end = start + device.segments.segmentBytes();
+            long salt = device.segments.salt(segment);
             this.segment = segment;
-            this.generation = generation;
-            this.reader = reader;
-            this.at = at;
+            this.generation = device.segments.generation(segment);
+            this.utilization = device.segments.used(segment);
+            this.reader = new SegmentReader(device.readable, end, salt);
+            this.next = Optional.of(new Chunk.Start(start + device.superblock.unit(), end, salt));
         }
     }
 
-    public Cleaner(Device device, LogTail tail, Appender appender) {
+    /** Creates a cleaner that reads about {@code chunkBytes} of its victim at a time. */
+    public Cleaner(
+            Device device, LogTail tail, Appender appender, IoTaskRunner ioTasks, int chunkBytes) {
         this.device = device;
         this.tail = tail;
-        this.appender = appender;
+        this.relocator = new Relocator(device, tail, appender);
+        this.chunks = new ChunkReader(device, ioTasks, chunkBytes);
     }
 
     /** Returns the bytes of block data moved since the device was opened. */
@@ -89,15 +90,24 @@ public final class Cleaner {
         return victim.isPresent();
     }
 
+    /** Returns the utilization that the current victim had when it was picked. */
+    double victimUtilization() {
+        return victim.orElseThrow().utilization;
+    }
+
+    /** Returns whether {@link #stepWithoutBlocking} can do nothing until a read completes. */
+    boolean awaitsRead() {
+        return chunks.reading() && victim.isPresent() && victim.get().chunk.isEmpty();
+    }
+
+    /** Returns whether a read in flight keeps a segment from being freed. */
+    boolean pinsSegment() {
+        return chunks.reading();
+    }
+
     /** Returns whether a segment with a utilization of at most {@code full} can be cleaned. */
     boolean mayPick(double full) {
-        long now = tail.position().generation();
-        for (int i = 0; i < device.segments.count(); i++) {
-            if (device.segments.cleanable(i, now, full)) {
-                return true;
-            }
-        }
-        return false;
+        return device.segments.anyCleanable(tail.position().generation(), full);
     }
 
     /**
@@ -105,6 +115,9 @@ public final class Cleaner {
      * none.
      */
     public boolean pick(double full) {
+        if (!mayPick(full)) {
+            return false;
+        }
         long now = tail.position().generation();
         int best = -1;
         double bestScore = 0;
@@ -133,16 +146,7 @@ public final class Cleaner {
 
     /** Starts cleaning a segment. */
     void begin(int segment) {
-        long start = device.segments.start(segment);
-        SegmentReader reader =
-                new SegmentReader(
-                        device.readable,
-                        start + device.segments.segmentBytes(),
-                        device.segments.salt(segment));
-        long generation = device.segments.generation(segment);
-        victim =
-                Optional.of(
-                        new Victim(segment, generation, reader, start + device.superblock.unit()));
+        victim = Optional.of(new Victim(device, segment));
     }
 
     private double score(int segment, long now) {
@@ -151,198 +155,79 @@ public final class Cleaner {
         return (1 - used) * age / (1 + used);
     }
 
-    /** Moves about {@code budget} bytes, or fewer if map pages must be loaded. */
+    /**
+     * Moves about {@code budget} bytes, or fewer if map pages must be loaded. Reads a chunk itself
+     * if its prefetch has not completed.
+     */
     public void step(long budget) throws IOException {
-        step(budget, Long.MAX_VALUE);
+        step(budget, Long.MAX_VALUE, /* mayBlock= */ true);
     }
 
     /**
-     * Like {@link #step(long)}, but also scans at most about {@code distance} bytes, live or dead.
+     * Like {@link #step(long)}, but stops at a chunk that is still being read, or after about
+     * {@code distance} bytes of the victim, live or dead. Returns the distance covered.
      */
-    void step(long budget, long distance) throws IOException {
+    long stepWithoutBlocking(long budget, long distance) throws IOException {
+        return step(budget, distance, /* mayBlock= */ false);
+    }
+
+    private long step(long budget, long distance, boolean mayBlock) throws IOException {
         long left = budget;
         long passed = 0;
         while (left > 0 && passed < distance && victim.isPresent()) {
             Victim v = victim.get();
-            Optional<RecordFrame> frame = v.reader.record(v.at);
-            if (frame.isEmpty()) {
+            if (device.segments.generation(v.segment) != v.generation) {
+                // Clients overwrote the remaining data, and a checkpoint freed the segment.
+                chunks.discard();
+                victim = Optional.empty();
+            } else if (v.chunk.isPresent()) {
+                long fetches = device.cache.fetches();
+                long before = movedBytes;
+                passed += moveNext(v, v.chunk.get());
+                left -= RECORD_COST + movedBytes - before;
+                left -= (device.cache.fetches() - fetches) * FETCH_COST;
+            } else if (v.next.isEmpty()) {
                 // This is the end of the segment, or a damaged record. Live data after a damaged
                 // record stays where it is, and keeps the segment in use.
                 device.segments.cleaned(v.segment, v.generation);
                 victim = Optional.empty();
-                return;
-            }
-            long fetches = device.cache.fetches();
-            long moved = move(v.reader, frame.get(), v.at);
-            movedBytes += moved;
-            left -= RECORD_COST + moved;
-            left -= (device.cache.fetches() - fetches) * FETCH_COST;
-            v.at += frame.get().recordBytes();
-            passed += frame.get().recordBytes();
-        }
-    }
-
-    private long move(SegmentReader reader, RecordFrame frame, long at) throws IOException {
-        LogRecord record = frame.record();
-        MirrorState mirror = device.mirrors.get(new MirrorId(record.owner().mirror()));
-        if (mirror == null || !mirror.row.owner().equals(record.owner())) {
-            return 0;
-        }
-        long payloadAt = at + RecordFrame.payloadOffset(frame.bodyBytes());
-        if (record.type().isOfMap()) {
-            BlockMap map = mirror.versions.map(record.layer());
-            if (map != null) {
-                markForRewrite(map, record, payloadAt);
-            }
-            return 0;
-        }
-        if (isTail(mirror, record, at) && reader.payloadIsIntact(frame, at)) {
-            return moveChange(mirror, frame, payloadAt);
-        }
-        return moveBlocks(mirror, record, payloadAt);
-    }
-
-    /** If the map still refers to this record, makes the next checkpoint store a new copy. */
-    private void markForRewrite(BlockMap map, LogRecord record, long payloadAt) {
-        int number = (int) record.first();
-        if (record.type() == RecordType.MAP_INDEX) {
-            MapRoot.IndexPart part = map.index().part(number);
-            if (part != null && part.at() == payloadAt) {
-                map.index().touch(number);
-                appender.changed();
-            }
-            return;
-        }
-        StoredPage stored = map.index().get(number);
-        if (stored == null) {
-            return;
-        }
-        if (stored.at() == payloadAt) {
-            map.markForRewrite(number);
-            appender.changed();
-        } else if (stored.changesAt() == payloadAt) {
-            map.markChangesForRewrite(number);
-            appender.changed();
-        }
-    }
-
-    private static boolean isTail(MirrorState mirror, LogRecord record, long at) {
-        return switch (record.type()) {
-            case WRITE, ZERO, CUT, TAIL ->
-                    mirror.tail.contains(record.position().seq())
-                            && mirror.tail.at(record.position().seq()) == at;
-            case COPY, RELOCATE, REPAIR, RESYNC, KEEP, MAP_PAGE, MAP_CHANGES, MAP_INDEX -> false;
-        };
-    }
-
-    private long moveChange(MirrorState mirror, RecordFrame frame, long payloadAt)
-            throws IOException {
-        LogRecord r = frame.record();
-        byte[] payload = new byte[frame.payloadBytes()];
-        if (device.readable.read(ByteBuffer.wrap(payload), payloadAt) < payload.length) {
-            return moveBlocks(mirror, r, payloadAt);
-        }
-        appender.append(
-                mirror,
-                new LogRecord(
-                        RecordType.TAIL,
-                        r.trim(),
-                        r.owner(),
-                        r.position(),
-                        r.first(),
-                        r.blocks(),
-                        r.floor(),
-                        r.body()),
-                payload);
-        return payload.length;
-    }
-
-    private long moveBlocks(MirrorState mirror, LogRecord record, long payloadAt)
-            throws IOException {
-        long[] blocks = PayloadBlocks.of(record);
-        long moved = 0;
-        int i = 0;
-        while (i < blocks.length) {
-            int page = (int) (blocks[i] / Blocks.PER_PAGE);
-            int end = i + 1;
-            while (end < blocks.length && blocks[end] / Blocks.PER_PAGE == page) {
-                end++;
-            }
-            moved += movePage(mirror, page, blocks, i, end, payloadAt);
-            i = end;
-        }
-        return moved;
-    }
-
-    /**
-     * Moves the live blocks among {@code blocks[from..to)}, which belong to one page. If the new
-     * record does not fit into the rest of the current segment, it is split in two. Without
-     * splitting, the unused ends of small segments could waste as much space as cleaning frees.
-     */
-    private long movePage(
-            MirrorState mirror, int pageIndex, long[] blocks, int from, int to, long payloadAt)
-            throws IOException {
-        ByteBuffer body =
-                ByteBuffer.allocate((to - from) * BlockEntry.BYTES).order(ByteOrder.LITTLE_ENDIAN);
-        ByteBuffer payload = ByteBuffer.allocate((to - from) << Blocks.SHIFT);
-        byte[] block = new byte[Blocks.SIZE];
-        long moved = 0;
-        for (int i = from; i < to; i++) {
-            int index = BlockMap.indexOf(blocks[i]);
-            long at = payloadAt + ((long) i << Blocks.SHIFT);
-            MapPage page = mirror.versions.pagePointingTo(blocks[i], at);
-            if (page == null) {
-                continue;
-            }
-            if (device.readable.read(ByteBuffer.wrap(block), at) < Blocks.SIZE) {
-                continue; // keep the block and its segment: a later read may succeed
-            }
-            boolean whole = Checksum.ofBlock(block, 0) == page.checksum(index);
-            if (fillsSegment(body.position(), payload.position())) {
-                moved += relocate(mirror, pageIndex, body, payload);
-            }
-            // A damaged block is not moved. It is marked lost, so that reads report it.
-            byte kind = whole ? BlockEntry.DATA : BlockEntry.LOST;
-            new BlockEntry(index, kind, whole ? page.checksum(index) : 0, page.seq(index))
-                    .write(body);
-            if (whole) {
-                payload.put(block);
+            } else if (!takeChunk(v, v.next.get(), mayBlock)) {
+                break;
             }
         }
-        return moved + relocate(mirror, pageIndex, body, payload);
+        return passed;
     }
 
-    private boolean fillsSegment(int bodyBytes, int payloadBytes) {
-        long more = tail.paddedBytes(bodyBytes + BlockEntry.BYTES, payloadBytes + Blocks.SIZE);
-        return bodyBytes > 0
-                && tail.remainingBytes() >= MIN_SPLIT_BYTES
-                && more > tail.remainingBytes();
-    }
-
-    private long relocate(MirrorState mirror, int page, ByteBuffer body, ByteBuffer payload)
-            throws IOException {
-        byte[] entries = taken(body);
-        byte[] blocks = taken(payload);
-        if (entries.length > 0) {
-            LogRecord record =
-                    new LogRecord(
-                            RecordType.RELOCATE,
-                            false,
-                            mirror.row.owner(),
-                            Position.START,
-                            page,
-                            entries.length / BlockEntry.BYTES,
-                            0,
-                            entries);
-            appender.append(mirror, record, blocks);
+    private boolean takeChunk(Victim v, Chunk.Start start, boolean mayBlock) throws IOException {
+        if (!mayBlock) {
+            chunks.prefetch(start);
+            if (chunks.reading()) {
+                return false;
+            }
         }
-        return blocks.length;
+        Chunk chunk = chunks.take(start);
+        v.chunk = Optional.of(chunk).filter(Chunk::hasRecords);
+        v.next = chunk.next();
+        v.next.ifPresent(chunks::prefetch);
+        return true;
     }
 
-    private static byte[] taken(ByteBuffer from) {
-        byte[] bytes = new byte[from.position()];
-        from.flip().get(bytes);
-        from.clear();
-        return bytes;
+    /** Processes one record or the blocks of one map page, and returns their length. */
+    private long moveNext(Victim v, Chunk chunk) throws IOException {
+        long length;
+        if (chunk.hasRecords()) {
+            Chunk.Entry entry = chunk.takeRecord();
+            movedBytes += relocator.moveRecord(v.reader, entry);
+            length = entry.frame().recordBytes() - ((long) entry.blocks() << Blocks.SHIFT);
+        } else {
+            List<Chunk.Block> blocks = chunk.takePage();
+            movedBytes += relocator.moveBlocks(chunk, blocks);
+            length = (long) blocks.size() << Blocks.SHIFT;
+        }
+        if (!chunk.hasRecords() && !chunk.hasBlocks()) {
+            chunks.recycle(chunk);
+            v.chunk = Optional.empty();
+        }
+        return length;
     }
 }

@@ -77,10 +77,11 @@ public final class Compaction {
     }
 
     /**
-     * Returns whether {@link #step} has work. When space is short, normal cleaning has priority.
+     * Returns whether {@link #step} has work. When space is very short, normal cleaning has
+     * priority.
      */
     boolean busy() {
-        return running() && steps > 0 && !space.isShort();
+        return running() && steps > 0 && !space.isVeryShort() && !cleaner.awaitsRead();
     }
 
     /**
@@ -92,7 +93,7 @@ public final class Compaction {
     boolean step(IntSupplier freeable) throws IOException {
         steps--;
         if (cleaner.active()) {
-            cleaner.step(Math.min(STEP_BYTES, segments.segmentBytes() / 4), 2 * STEP_BYTES);
+            cleaner.stepWithoutBlocking(Math.min(STEP_BYTES, segments.segmentBytes() / 4), 2 * STEP_BYTES);
             return false;
         }
         rounds--;

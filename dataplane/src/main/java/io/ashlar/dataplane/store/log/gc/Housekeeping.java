@@ -4,6 +4,7 @@ import io.ashlar.common.block.Blocks;
 import io.ashlar.dataplane.store.log.state.BlockMap;
 import io.ashlar.dataplane.store.log.state.Device;
 import io.ashlar.dataplane.store.log.task.IncrementalJobs;
+import io.ashlar.dataplane.store.log.task.IoTaskRunner;
 import io.ashlar.dataplane.store.log.write.Appender;
 import io.ashlar.dataplane.store.log.write.Checkpoint;
 import io.ashlar.dataplane.store.log.write.LogTail;
@@ -14,7 +15,8 @@ import java.io.IOException;
  * Schedules a device's background work: checkpoints, garbage collection, and freeing the space of
  * deleted mirrors and snapshots. It does one step on the device thread after each batch of
  * requests. Garbage collection runs only when few segments are free, or to compact the log before
- * the file is truncated.
+ * the file is truncated. It is paced by the clients' writes ({@link CleaningDebt}), and runs at
+ * full speed only if space becomes very short nevertheless.
  */
 public final class Housekeeping {
 
@@ -23,6 +25,7 @@ public final class Housekeeping {
     /** Pruning a page examines each block, and delays writes by about 0.1 ms. */
     private static final int PRUNED_PAGES_PER_STEP = 1;
 
+    private static final int CHUNK_BYTES = 2 << 20;
     private static final long CLEAN_BYTES_PER_STEP = 512 << 10;
     private static final long CLEAN_BYTES_WHEN_SHORT = 4 << 20;
 
@@ -50,8 +53,13 @@ public final class Housekeeping {
     private final Appender appender;
     private final long checkpointBytes;
 
+    private final CleaningDebt debt = new CleaningDebt();
+
     private int cleared;
     private long logBytes;
+
+    /** The log bytes that requests have appended since the previous step. */
+    private long appendedBytes;
 
     /** The number of victims picked since a request last changed the live data. */
     private long picked;
@@ -65,13 +73,14 @@ public final class Housekeeping {
             SpacePolicy space,
             Checkpoint checkpoint,
             Appender appender,
+            IoTaskRunner ioTasks,
             long checkpointBytes) {
         this.device = device;
         this.tail = tail;
         this.space = space;
         this.checkpoint = checkpoint;
         this.appender = appender;
-        this.cleaner = new Cleaner(device, tail, appender);
+        this.cleaner = new Cleaner(device, tail, appender, ioTasks, CHUNK_BYTES);
         this.compaction = new Compaction(device.segments, tail, space, cleaner);
         this.checkpointBytes = checkpointBytes;
     }
@@ -85,8 +94,9 @@ public final class Housekeeping {
         return cleaner.movedBytes();
     }
 
-    /** Called after a request was appended, because cleaning may then gain space again. */
-    public void appended() {
+    /** Called after a request appended {@code bytes}. Cleaning may then gain space again. */
+    public void appended(long bytes) {
+        appendedBytes += bytes;
         picked = 0;
     }
 
@@ -136,8 +146,13 @@ public final class Housekeeping {
     public boolean busy() {
         return reclaiming()
                 || checkpoint.storing()
-                || (cleaner.active() && space.isShort())
+                || (cleaner.active() && space.isVeryShort())
+                || cleans()
                 || compacts();
+    }
+
+    private boolean cleans() {
+        return debt.isDue() && !cleaner.awaitsRead();
     }
 
     private boolean compacts() {
@@ -150,6 +165,7 @@ public final class Housekeeping {
                 || checkpoint.running()
                 || (progressed() && emptied() > 0)
                 || cleaner.active()
+                || cleaner.pinsSegment()
                 || (!cleaningIsFutile()
                         && cleaner.mayPick(
                                 Math.min(
@@ -183,12 +199,22 @@ public final class Housekeeping {
         }
         clearSome();
         pruneSome();
-        if (needed || space.isShort()) {
+        if (needed || space.isVeryShort()) {
+            debt.cancel();
             gainSpace(needed ? MAX_UTILIZATION_WHEN_BLOCKED : MAX_UTILIZATION);
+        } else if (cleans()) {
+            payDebt();
         } else if (compacts() && compaction.step(() -> progressed() ? emptied() : 0)) {
             begin();
         }
-        boolean due = logBytes >= checkpointBytes || space.needsCheckpoint() || recycles();
+        // The new debt is left to the next step, because this one may run on an event loop.
+        debt.written(appendedBytes, space.shortage(emptied()));
+        appendedBytes = 0;
+        boolean due =
+                logBytes >= checkpointBytes
+                        || space.needsCheckpoint()
+                        || recycles()
+                        || (space.isShort() && emptied() >= space.emptiedBeforeCheckpoint());
         if (!checkpoint.running() && ((due && progressed()) || device.cache.needsCheckpoint())) {
             begin();
         }
@@ -212,6 +238,24 @@ public final class Housekeeping {
                                 checkpointBytes / MIN_INTERVAL_DIVISOR, cost * MAX_COST_DIVISOR);
     }
 
+    private void payDebt() throws IOException {
+        if (cleaner.active() || pick(MAX_UTILIZATION)) {
+            double utilization = cleaner.victimUtilization();
+            long passed = cleaner.stepWithoutBlocking(budget(), debt.victimBytes(utilization));
+            debt.cleaned(passed, utilization);
+        } else {
+            debt.cancel();
+        }
+    }
+
+    private boolean pick(double full) {
+        boolean found =
+                !cleaningIsFutile() && cleaner.pick(Math.min(full, space.maxVictimUtilization()));
+        picked += found ? 1 : 0;
+        return found;
+    }
+
+    /** Cleans at full speed, and does not wait for prefetches. */
     private void gainSpace(double full) throws IOException {
         if (cleaner.active()) {
             cleaner.step(budget());
@@ -221,9 +265,7 @@ public final class Housekeeping {
         boolean mayBegin = emptied > 0 && !checkpoint.running() && progressed();
         if (mayBegin && emptied >= space.emptiedBeforeCheckpoint()) {
             begin();
-        } else if (!cleaningIsFutile()
-                && cleaner.pick(Math.min(full, space.maxVictimUtilization()))) {
-            picked++;
+        } else if (pick(full)) {
             cleaner.step(budget());
         } else if (mayBegin) {
             begin();

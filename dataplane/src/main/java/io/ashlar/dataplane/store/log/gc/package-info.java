@@ -3,7 +3,8 @@
  * checkpoint frees the segment. {@link Housekeeping} decides when the cleaner and checkpoints run.
  * {@link Compaction} and {@link LogShrinker} return unused space to the file system.
  *
- * <p>All of this work runs on the device thread, in small steps between batches of requests.
+ * <p>All of this work runs on the device thread, in small steps between batches of requests. Only
+ * the reads of the segment that is being cleaned run on another thread.
  */
 @Internal
 @NullMarked

@@ -78,6 +78,8 @@ public final class Segments {
     /** The highest generation that has ever been on the disk. */
     private long highestGeneration;
 
+    private final SegmentSummary summary;
+
     public Segments(Superblock superblock) {
         this.segmentBytes = superblock.segmentBytes();
         this.count = superblock.segments();
@@ -90,6 +92,7 @@ public final class Segments {
         this.held = new int[count];
         this.cleaned = new long[count];
         this.free = count;
+        this.summary = new SegmentSummary(new SummaryTable(), count);
     }
 
     /** Returns the number of segments that are usable now. */
@@ -202,6 +205,7 @@ public final class Segments {
         VarHandle.fullFence(); // visible before any new data in the segment
         salts[segment] = salt;
         sawGeneration(generation);
+        summary.invalidate();
     }
 
     /** Returns a copy of the live block count of each segment. */
@@ -257,6 +261,7 @@ public final class Segments {
             if (generations[i] != 0 && !needed) {
                 generations[i] = 0;
                 free++;
+                summary.invalidate();
             }
         }
     }
@@ -274,6 +279,11 @@ public final class Segments {
                 && used(segment) <= full;
     }
 
+    /** Returns whether any segment is {@link #cleanable}. It rarely scans the segments. */
+    public boolean anyCleanable(long now, double full) {
+        return summary.anyCleanable(now, full);
+    }
+
     /** Returns a segment's approximate utilization, from 0 to 1. */
     public double used(int segment) {
         long blocks = (long) live[segment] + tail[segment];
@@ -282,27 +292,46 @@ public final class Segments {
 
     /** Records that the cleaner has moved all it could out of this generation of a segment. */
     public void cleaned(int segment, long generation) {
+        summary.remove(segment);
         cleaned[segment] = generation;
+        summary.add(segment);
     }
 
     /**
      * Returns the number of closed segments that the next checkpoint can free. They have no live
-     * blocks, and their map pages are marked for rewriting.
+     * blocks, and their map pages are marked for rewriting. It rarely scans the segments.
      */
     public int emptied(long now) {
-        int emptied = 0;
-        for (int i = 0; i < generations.length; i++) {
-            boolean closed = generations[i] != 0 && generations[i] < now;
-            boolean left = maps[i] > 0 && cleaned[i] != generations[i];
-            emptied += closed && !left && live[i] + tail[i] == 0 ? 1 : 0;
+        return summary.emptied(now);
+    }
+
+    private final class SummaryTable implements SegmentSummary.Table {
+
+        @Override
+        public boolean isEmptied(int segment, long now) {
+            long generation = generations[segment];
+            return live[segment] + tail[segment] == 0
+                    && generation != 0
+                    && generation < now
+                    && (maps[segment] <= 0 || cleaned[segment] == generation);
         }
-        return emptied;
+
+        @Override
+        public double cleanableUtilization(int segment, long now) {
+            return cleanable(segment, now, 1) ? used(segment) : Double.POSITIVE_INFINITY;
+        }
+    }
+
+    private void adjust(int[] counts, int segment, int change) {
+        summary.remove(segment);
+        counts[segment] += change;
+        summary.add(segment);
     }
 
     /** Adjusts the live block count at a log offset. Offset 0 is ignored. */
     void count(long at, int change) {
         if (at != 0) {
-            live[of(at)] += change;
+            adjust(live, of(at), change);
             liveBlocks += change;
             vacated += live[of(at)] == 0 ? 1 : 0;
         }
@@ -315,14 +344,14 @@ public final class Segments {
 
     /** Adjusts the count of blocks in changes above the floor at a log offset. */
     void countTail(long at, int change) {
-        tail[of(at)] += change;
+        adjust(tail, of(at), change);
         tailBlocks += change;
     }
 
     /** Adjusts the bytes of map data at a log offset. Offset 0 is ignored. */
     void countMap(long at, int bytes) {
         if (at != 0) {
-            maps[of(at)] += bytes;
+            adjust(maps, of(at), bytes);
         }
     }
 

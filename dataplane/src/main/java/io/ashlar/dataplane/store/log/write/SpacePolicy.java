@@ -54,6 +54,12 @@ public final class SpacePolicy {
 
     private static final long LARGEST_HEADROOM = 1L << 30;
 
+    /**
+     * The most emptied segments that are expected to wait for a checkpoint. On a large device, the
+     * regular checkpoints come long before {@link #emptiedBeforeCheckpoint} is reached.
+     */
+    private static final int MAX_EMPTIED = 16;
+
     private static final long NOT_STUCK = -1;
 
     private final Segments segments;
@@ -171,14 +177,41 @@ public final class SpacePolicy {
         return (int) Math.min(segments.planned(), loose + CLEANER_SEGMENTS + 1);
     }
 
-    /** Returns whether free segments are so few that cleaning is due. */
+    /** Returns whether free segments are so few that emptied ones should be freed. */
     public boolean isShort() {
-        return segments.free() < reserve + Math.max(2, segments.count() / 32);
+        return segments.free() < targetSegments();
     }
 
     /** Returns whether writes may soon have to wait for the cleaner. */
     public boolean isVeryShort() {
-        return segments.free() <= reserve + Math.max(1, segments.count() / 128);
+        return segments.free() <= veryShortSegments();
+    }
+
+    private int veryShortSegments() {
+        return reserve + Math.max(1, segments.count() / 128);
+    }
+
+    /**
+     * Returns how many bytes the cleaner should gain for each byte that clients write. It is 0
+     * while the free and the emptied segments together reach the target, and grows linearly below
+     * it. Under a steady load it settles near 1.
+     */
+    public double shortage(int emptied) {
+        return Math.max(0, targetSegments() - segments.free() - emptied) / (double) rampSegments();
+    }
+
+    /**
+     * At a shortage of 1, the target leaves one ramp of segments for the writes during a
+     * checkpoint, before space is very short. The limit of a quarter matters only on tiny devices.
+     */
+    private int targetSegments() {
+        int emptied = Math.min(emptiedBeforeCheckpoint(), MAX_EMPTIED);
+        return Math.min(segments.count() / 4, veryShortSegments() + emptied + 2 * rampSegments());
+    }
+
+    /** Returns the number of segments over which the shortage grows by 1. */
+    private int rampSegments() {
+        return Math.max(1, segments.count() / 64);
     }
 
     /**

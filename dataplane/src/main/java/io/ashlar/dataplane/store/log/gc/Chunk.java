@@ -1,0 +1,137 @@
+package io.ashlar.dataplane.store.log.gc;
+
+import io.ashlar.common.block.Blocks;
+import io.ashlar.dataplane.store.file.ByteSource;
+import io.ashlar.dataplane.store.log.format.Owner;
+import io.ashlar.dataplane.store.log.format.PayloadBlocks;
+import io.ashlar.dataplane.store.log.format.RecordFrame;
+import io.ashlar.dataplane.store.log.format.SegmentReader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Consecutive records of a segment, read into memory for the cleaner. A chunk knows nothing about
+ * which of its data is live, so any thread may read it from the log. The cleaner then takes its
+ * records in log order, and its blocks in volume order.
+ */
+final class Chunk {
+
+    private static final Comparator<Block> VOLUME_ORDER =
+            Comparator.<Block>comparingLong(block -> block.owner().mirror())
+                    .thenComparingLong(block -> block.owner().birth())
+                    .thenComparingLong(Block::number);
+
+    /** The log offset of a chunk's first record, and the end and the salt of its segment. */
+    record Start(long at, long segmentEnd, long salt) {}
+
+    /** A record at a log offset, with the number of blocks in its payload. */
+    record Entry(RecordFrame frame, long at, int blocks) {
+
+        long payloadAt() {
+            return at + RecordFrame.payloadOffset(frame.bodyBytes());
+        }
+    }
+
+    /** A version of a mirror's block, live or dead, at a log offset. */
+    record Block(Owner owner, long number, long at) {
+
+        int page() {
+            return (int) (number / Blocks.PER_PAGE);
+        }
+    }
+
+    private final Start start;
+    private final ArrayDeque<Entry> records = new ArrayDeque<>();
+    private final List<Block> blocks = new ArrayList<>();
+    private final byte[] buffer;
+    private final int validBytes;
+    private final Optional<Start> next;
+    private int takenBlocks;
+
+    /**
+     * Reads as many records as fit into the buffer, and at least one. A damaged record counts as
+     * the end of the segment.
+     */
+    Chunk(ByteSource log, Start start, byte[] buffer) throws IOException {
+        this.start = start;
+        this.buffer = buffer;
+        SegmentReader reader = new SegmentReader(log, start.segmentEnd(), start.salt());
+        long at = start.at();
+        Optional<RecordFrame> frame = reader.record(at);
+        while (frame.isPresent()
+                && (records.isEmpty()
+                        || at + frame.get().recordBytes() <= start.at() + buffer.length)) {
+            add(frame.get(), at);
+            at += frame.get().recordBytes();
+            frame = reader.record(at);
+        }
+        blocks.sort(VOLUME_ORDER);
+        int length = (int) Math.min(buffer.length, at - start.at());
+        this.validBytes = log.read(ByteBuffer.wrap(buffer, 0, length), start.at());
+        this.next =
+                frame.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(new Start(at, start.segmentEnd(), start.salt()));
+    }
+
+    private void add(RecordFrame frame, long at) {
+        long[] numbers = PayloadBlocks.of(frame.record());
+        Entry entry = new Entry(frame, at, numbers.length);
+        records.add(entry);
+        for (int i = 0; i < numbers.length; i++) {
+            long blockAt = entry.payloadAt() + ((long) i << Blocks.SHIFT);
+            blocks.add(new Block(frame.record().owner(), numbers[i], blockAt));
+        }
+    }
+
+    /** Returns the start of the following chunk, or empty at the end of the segment. */
+    Optional<Start> next() {
+        return next;
+    }
+
+    byte[] buffer() {
+        return buffer;
+    }
+
+    boolean hasRecords() {
+        return !records.isEmpty();
+    }
+
+    boolean hasBlocks() {
+        return takenBlocks < blocks.size();
+    }
+
+    Entry takeRecord() {
+        return records.remove();
+    }
+
+    /** Takes the next blocks in volume order that belong to one map page. */
+    List<Block> takePage() {
+        int from = takenBlocks;
+        Block first = blocks.get(from);
+        while (hasBlocks()
+                && blocks.get(takenBlocks).page() == first.page()
+                && blocks.get(takenBlocks).owner().equals(first.owner())) {
+            takenBlocks++;
+        }
+        return blocks.subList(from, takenBlocks);
+    }
+
+    /**
+     * Copies a block's data. Returns false if the buffer lacks it, because of a read error or a
+     * record that is longer than the buffer.
+     */
+    boolean copy(Block block, byte[] target) {
+        long offset = block.at() - start.at();
+        if (offset + Blocks.SIZE > validBytes) {
+            return false;
+        }
+        System.arraycopy(buffer, (int) offset, target, 0, Blocks.SIZE);
+        return true;
+    }
+}

@@ -1,0 +1,204 @@
+package io.ashlar.dataplane.store.log.gc;
+
+import io.ashlar.common.block.Blocks;
+import io.ashlar.common.block.Checksum;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.dataplane.journal.Position;
+import io.ashlar.dataplane.store.log.format.BlockEntry;
+import io.ashlar.dataplane.store.log.format.LogRecord;
+import io.ashlar.dataplane.store.log.format.MapRoot;
+import io.ashlar.dataplane.store.log.format.Owner;
+import io.ashlar.dataplane.store.log.format.RecordType;
+import io.ashlar.dataplane.store.log.format.SegmentReader;
+import io.ashlar.dataplane.store.log.state.BlockMap;
+import io.ashlar.dataplane.store.log.state.Device;
+import io.ashlar.dataplane.store.log.state.MapPage;
+import io.ashlar.dataplane.store.log.state.MirrorState;
+import io.ashlar.dataplane.store.log.state.StoredPage;
+import io.ashlar.dataplane.store.log.write.Appender;
+import io.ashlar.dataplane.store.log.write.LogTail;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Appends the live data among a victim's records and blocks to the log again. Liveness is checked
+ * in the same call that appends, because requests run between the calls. Runs on the device thread.
+ */
+final class Relocator {
+
+    private final Device device;
+    private final LogTail tail;
+    private final Appender appender;
+    private final byte[] data = new byte[Blocks.SIZE];
+
+    Relocator(Device device, LogTail tail, Appender appender) {
+        this.device = device;
+        this.tail = tail;
+        this.appender = appender;
+    }
+
+    private @Nullable MirrorState mirrorOf(Owner owner) {
+        MirrorState mirror = device.mirrors.get(new MirrorId(owner.mirror()));
+        return mirror != null && mirror.row.owner().equals(owner) ? mirror : null;
+    }
+
+    /**
+     * Moves a record that is needed as a whole: a part of a map, or a change above the floor. The
+     * blocks of all other records, and of a damaged change, are left to {@link #moveBlocks}.
+     *
+     * @return the bytes of block data moved
+     */
+    long moveRecord(SegmentReader reader, Chunk.Entry entry) throws IOException {
+        LogRecord record = entry.frame().record();
+        MirrorState mirror = mirrorOf(record.owner());
+        if (mirror == null) {
+            return 0;
+        }
+        if (record.type().isOfMap()) {
+            BlockMap map = mirror.versions.map(record.layer());
+            if (map != null) {
+                markForRewrite(map, record, entry.payloadAt());
+            }
+            return 0;
+        }
+        return isTail(mirror, record, entry.at()) && reader.payloadIsIntact(entry.frame(), entry.at())
+                ? moveChange(mirror, entry)
+                : 0;
+    }
+
+    /** If the map still refers to this record, makes the next checkpoint store a new copy. */
+    private void markForRewrite(BlockMap map, LogRecord record, long payloadAt) {
+        int number = (int) record.first();
+        if (record.type() == RecordType.MAP_INDEX) {
+            MapRoot.IndexPart part = map.index().part(number);
+            if (part != null && part.at() == payloadAt) {
+                map.index().touch(number);
+                appender.changed();
+            }
+            return;
+        }
+        StoredPage stored = map.index().get(number);
+        if (stored == null) {
+            return;
+        }
+        if (stored.at() == payloadAt) {
+            map.markForRewrite(number);
+            appender.changed();
+        } else if (stored.changesAt() == payloadAt) {
+            map.markChangesForRewrite(number);
+            appender.changed();
+        }
+    }
+
+    private static boolean isTail(MirrorState mirror, LogRecord record, long at) {
+        return switch (record.type()) {
+            case WRITE, ZERO, CUT, TAIL ->
+                    mirror.tail.contains(record.position().seq())
+                            && mirror.tail.at(record.position().seq()) == at;
+            case COPY, RELOCATE, REPAIR, RESYNC, KEEP, MAP_PAGE, MAP_CHANGES, MAP_INDEX -> false;
+        };
+    }
+
+    private long moveChange(MirrorState mirror, Chunk.Entry entry) throws IOException {
+        LogRecord r = entry.frame().record();
+        byte[] payload = new byte[entry.frame().payloadBytes()];
+        if (device.readable.read(ByteBuffer.wrap(payload), entry.payloadAt()) < payload.length) {
+            return 0;
+        }
+        appender.append(
+                mirror,
+                new LogRecord(
+                        RecordType.TAIL,
+                        r.trim(),
+                        r.owner(),
+                        r.position(),
+                        r.first(),
+                        r.blocks(),
+                        r.floor(),
+                        r.body()),
+                payload);
+        return payload.length;
+    }
+
+    /**
+     * Moves the live ones among blocks of one map page, in one record. If that record does not fit
+     * into the rest of the current segment, it is split. Without splitting, the unused ends of
+     * small segments could waste as much space as cleaning frees.
+     *
+     * @return the bytes of block data moved
+     */
+    long moveBlocks(Chunk chunk, List<Chunk.Block> blocks) throws IOException {
+        MirrorState mirror = mirrorOf(blocks.getFirst().owner());
+        if (mirror == null) {
+            return 0;
+        }
+        int pageIndex = blocks.getFirst().page();
+        int most = Math.min(blocks.size(), Blocks.PER_PAGE);
+        ByteBuffer body = ByteBuffer.allocate(most * BlockEntry.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer payload = ByteBuffer.allocate(most << Blocks.SHIFT);
+        long moved = 0;
+        for (Chunk.Block block : blocks) {
+            int index = BlockMap.indexOf(block.number());
+            MapPage page = mirror.versions.pagePointingTo(block.number(), block.at());
+            if (page == null) {
+                continue;
+            }
+            int checksum = page.checksum(index);
+            long seq = page.seq(index);
+            boolean whole = chunk.copy(block, data) && Checksum.ofBlock(data, 0) == checksum;
+            if (!whole) {
+                if (device.readable.read(ByteBuffer.wrap(data), block.at()) < Blocks.SIZE) {
+                    continue; // keep the block and its segment: a later read may succeed
+                }
+                whole = Checksum.ofBlock(data, 0) == checksum;
+            }
+            if (!body.hasRemaining() || fillsSegment(body.position(), payload.position())) {
+                moved += relocate(mirror, pageIndex, body, payload);
+            }
+            // A damaged block is not moved. It is marked lost, so that reads report it.
+            byte kind = whole ? BlockEntry.DATA : BlockEntry.LOST;
+            new BlockEntry(index, kind, whole ? checksum : 0, seq).write(body);
+            if (whole) {
+                payload.put(data);
+            }
+        }
+        return moved + relocate(mirror, pageIndex, body, payload);
+    }
+
+    /** Returns whether one more block would not fit into the segment that takes this record. */
+    private boolean fillsSegment(int bodyBytes, int payloadBytes) {
+        boolean fitsCurrent = tail.paddedBytes(bodyBytes, payloadBytes) <= tail.remainingBytes();
+        long more = tail.paddedBytes(bodyBytes + BlockEntry.BYTES, payloadBytes + Blocks.SIZE);
+        return more > (fitsCurrent ? tail.remainingBytes() : tail.maxRecordBytes());
+    }
+
+    private long relocate(MirrorState mirror, int page, ByteBuffer body, ByteBuffer payload)
+            throws IOException {
+        byte[] entries = taken(body);
+        byte[] blocks = taken(payload);
+        if (entries.length > 0) {
+            LogRecord record =
+                    new LogRecord(
+                            RecordType.RELOCATE,
+                            false,
+                            mirror.row.owner(),
+                            Position.START,
+                            page,
+                            entries.length / BlockEntry.BYTES,
+                            0,
+                            entries);
+            appender.append(mirror, record, blocks);
+        }
+        return blocks.length;
+    }
+
+    private static byte[] taken(ByteBuffer from) {
+        byte[] bytes = new byte[from.position()];
+        from.flip().get(bytes);
+        from.clear();
+        return bytes;
+    }
+}

@@ -1,0 +1,122 @@
+package io.ashlar.dataplane.store.log;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.block.Blocks;
+import io.ashlar.common.block.Payload;
+import io.ashlar.dataplane.journal.Change;
+import io.ashlar.dataplane.store.StoreAnswer;
+import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.dataplane.store.log.format.Superblock;
+import java.io.IOException;
+import java.util.LongSummaryStatistics;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that the cleaner's work is spread evenly over the clients' writes. */
+class PacedCleaningTest {
+
+    private static final int SEGMENT = 256 << 10;
+    private static final int SEGMENTS = 256;
+    private static final int SEGMENT_BLOCKS = SEGMENT / Blocks.SIZE;
+    private static final int BATCH = 2;
+    private static final Payload BYTES = Samples.payload(1, 1);
+
+    private final ForgetfulDisk disk = new ForgetfulDisk();
+    private final Random random = new Random(1);
+    private BenchDevice device;
+    private int blocks;
+    private long seq;
+
+    @BeforeEach
+    void open() throws IOException {
+        DeviceFormat.format(
+                disk,
+                new Superblock(
+                        Samples.DEVICE, Samples.CLUSTER, (long) SEGMENTS * SEGMENT, SEGMENT, 512));
+        device =
+                new BenchDevice(
+                        disk,
+                        new DeviceEnvironment(Samples.boot("boot-1"), random::nextLong),
+                        new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 1 << 10, 1));
+        device.settle(Samples.M1, new StoreRequest.Create(Samples.label(1, 1 << 14)));
+    }
+
+    private void fill(int percent) {
+        blocks = (int) (device.roomBytes() / Blocks.SIZE * percent / 100);
+        for (int block = 0; block < blocks; block++) {
+            assertEquals(new StoreAnswer.Done(), device.settle(Samples.M1, write(block)));
+            device.sync();
+            disk.forget();
+        }
+    }
+
+    private StoreRequest write(int block) {
+        seq++;
+        return Samples.write(1, seq, new Change.Data(Samples.range(block, 1), BYTES), seq - 1);
+    }
+
+    /** Overwrites random blocks, and returns the bytes that the cleaner copied meanwhile. */
+    private long overwrite(int count) {
+        long before = device.cleanedBytes();
+        for (int done = 0; done < count; done += BATCH) {
+            for (int i = 0; i < BATCH; i++) {
+                device.ask(Samples.M1, write(random.nextInt(blocks)));
+            }
+            assertFalse(device.parked(), "a write waits for space");
+            device.sync();
+            disk.forget();
+        }
+        return device.cleanedBytes() - before;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {80, 96})
+    void equalAmountsOfWritesCauseSimilarAmountsOfCopying(int percent) {
+        fill(percent);
+        overwrite(2 * blocks);
+        LongSummaryStatistics copied = new LongSummaryStatistics();
+        for (int i = 0; i < 50; i++) {
+            copied.accept(overwrite(2 * SEGMENT_BLOCKS));
+        }
+        assertTrue(copied.getMin() > copied.getAverage() * 0.5, copied.toString());
+        assertTrue(copied.getMax() < copied.getAverage() * 1.5, copied.toString());
+    }
+
+    @Test
+    void aDeviceWithEnoughFreeSegmentsDoesNotClean() {
+        fill(20);
+        assertEquals(0, overwrite(SEGMENTS / 2 * SEGMENT_BLOCKS));
+    }
+
+    @Test
+    void cleaningStopsWhenTheWritesStop() {
+        fill(80);
+        overwrite(blocks);
+        device.pass(1);
+        long before = device.cleanedBytes();
+        device.pass(10);
+        assertEquals(before, device.cleanedBytes());
+    }
+
+    @Test
+    void theCleanerWaitsForASlowReadUntilSpaceIsVeryShort() {
+        fill(80);
+        overwrite(blocks);
+        device.holdBackgroundTasks();
+        overwrite(2 * SEGMENT_BLOCKS);
+        assertEquals(0, overwrite(SEGMENT_BLOCKS));
+        device.pass(1); // would not return if the device polled for the read
+        for (int i = 0; i < blocks; i++) {
+            StoreRequest write = write(random.nextInt(blocks));
+            assertEquals(new StoreAnswer.Done(), device.settle(Samples.M1, write));
+            disk.forget();
+        }
+        assertEquals(1, device.heldBackgroundTasks());
+    }
+}
