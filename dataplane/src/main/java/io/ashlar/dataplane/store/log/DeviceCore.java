@@ -122,7 +122,13 @@ final class DeviceCore {
         this.appender = new Appender(tail, checkpoint);
         this.housekeeping =
                 new Housekeeping(
-                        device, tail, space, checkpoint, appender, ioTasks, options.checkpointBytes());
+                        device,
+                        tail,
+                        space,
+                        checkpoint,
+                        appender,
+                        ioTasks,
+                        options.checkpointBytes());
         this.shrinker =
                 new LogShrinker(
                         device, tail, space, reservation, durability, housekeeping.compaction());

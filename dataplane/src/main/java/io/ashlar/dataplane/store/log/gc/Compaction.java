@@ -93,7 +93,8 @@ public final class Compaction {
     boolean step(IntSupplier freeable) throws IOException {
         steps--;
         if (cleaner.active()) {
-            cleaner.stepWithoutBlocking(Math.min(STEP_BYTES, segments.segmentBytes() / 4), 2 * STEP_BYTES);
+            cleaner.stepWithoutBlocking(
+                    Math.min(STEP_BYTES, segments.segmentBytes() / 4), 2 * STEP_BYTES);
             return false;
         }
         rounds--;

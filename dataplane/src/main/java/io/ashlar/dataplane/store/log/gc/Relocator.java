@@ -64,7 +64,8 @@ final class Relocator {
             }
             return 0;
         }
-        return isTail(mirror, record, entry.at()) && reader.payloadIsIntact(entry.frame(), entry.at())
+        return isTail(mirror, record, entry.at())
+                        && reader.payloadIsIntact(entry.frame(), entry.at())
                 ? moveChange(mirror, entry)
                 : 0;
     }
@@ -137,7 +138,8 @@ final class Relocator {
         }
         int pageIndex = blocks.getFirst().page();
         int most = Math.min(blocks.size(), Blocks.PER_PAGE);
-        ByteBuffer body = ByteBuffer.allocate(most * BlockEntry.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer body =
+                ByteBuffer.allocate(most * BlockEntry.BYTES).order(ByteOrder.LITTLE_ENDIAN);
         ByteBuffer payload = ByteBuffer.allocate(most << Blocks.SHIFT);
         long moved = 0;
         for (Chunk.Block block : blocks) {

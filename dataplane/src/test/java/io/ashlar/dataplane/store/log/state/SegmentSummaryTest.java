@@ -44,7 +44,7 @@ class SegmentSummaryTest {
             assertEquals(0, summary.emptied(5));
             assertEquals(step % 2 == 0, summary.anyCleanable(5, step % 2 == 0 ? 0.97 : 0.85));
         }
-        assertTrue(visits < 2 * count, visits + " segments visited");
+        assertTrue(visits < 2L * count, visits + " segments visited");
     }
 
     @Test
