@@ -13,7 +13,6 @@ import io.ashlar.dataplane.volume.Reply;
  * @param cost the bytes that the request counts towards the connection's limit on bytes in flight
  *     ({@code Window})
  * @param startNanos the time at which the request was submitted
- * @param round the round of the {@link CongestionWindow} in which the request was submitted
  * @param answer the function that turns the volume's result into the client's reply
  */
 record InFlightRequest<T>(
@@ -21,7 +20,6 @@ record InFlightRequest<T>(
         RequestHeader request,
         long cost,
         long startNanos,
-        long round,
         Answer<T> answer)
         implements Reply<T> {
 

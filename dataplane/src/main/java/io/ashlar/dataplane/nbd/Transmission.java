@@ -401,7 +401,8 @@ final class Transmission implements BytePool.Holder {
     private <T> InFlightRequest<T> exchange(
             RequestHeader request, long cost, InFlightRequest.Answer<T> answer) {
         long now = System.nanoTime();
-        return new InFlightRequest<>(this, request, cost, now, share.begun(request, now), answer);
+        share.begun(request, now);
+        return new InFlightRequest<>(this, request, cost, now, answer);
     }
 
     <T> void answered(InFlightRequest<T> exchange, T result) {
@@ -409,9 +410,8 @@ final class Transmission implements BytePool.Holder {
             window.give(exchange.cost());
             return;
         }
-        long now = System.nanoTime();
-        share.ended(exchange.request(), exchange.round(), exchange.startNanos(), now);
-        long nanos = now - exchange.startNanos();
+        share.ended(exchange.request());
+        long nanos = System.nanoTime() - exchange.startNanos();
         metrics.done(exchange.request(), nanos);
         clients.done(exchange.request(), nanos);
         exchange.answer().send(this, exchange, result);
@@ -422,7 +422,7 @@ final class Transmission implements BytePool.Holder {
             window.give(exchange.cost());
             return;
         }
-        share.ended(exchange.request(), exchange.round(), exchange.startNanos(), System.nanoTime());
+        share.ended(exchange.request());
         metrics.failed();
         clients.failed();
         send(replies.failure(exchange.request(), error, message), exchange.cost());

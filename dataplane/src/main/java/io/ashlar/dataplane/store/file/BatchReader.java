@@ -20,7 +20,7 @@ public interface BatchReader {
     interface Listener {
 
         /** Reports that a batch, submitted at {@code startNanos}, has just completed. */
-        void batchEnded(long bytes, long startNanos);
+        void batchEnded(int reads, long startNanos);
 
         /** Delivers all bytes of the range at {@code index}. They are valid only in this call. */
         void received(int index, MemorySegment bytes);

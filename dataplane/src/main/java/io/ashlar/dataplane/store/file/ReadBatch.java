@@ -29,11 +29,11 @@ final class ReadBatch {
     /** Creates a batch whose reads start and end on multiples of {@code alignment}. */
     ReadBatch(ReadQueue.Factory queues, int alignment) throws IOException {
         this.alignment = alignment;
-        this.buffer = arena.allocate(BUFFER_BYTES, NativeFile.PAGE);
+        this.queue = queues.create(); // first, so that a refusal allocates nothing
         try {
-            this.queue = queues.create();
-        } catch (IOException | RuntimeException | Error e) {
-            arena.close();
+            this.buffer = arena.allocate(BUFFER_BYTES, NativeFile.PAGE);
+        } catch (OutOfMemoryError e) {
+            close();
             throw e;
         }
     }
@@ -52,7 +52,7 @@ final class ReadBatch {
                 continue;
             }
             if (reads.size() == ReadQueue.DEPTH || used + length > BUFFER_BYTES) {
-                run(ranges, used, listener);
+                run(ranges, listener);
                 used = 0;
             }
             indexes[reads.size()] = i;
@@ -60,11 +60,11 @@ final class ReadBatch {
             used += length;
         }
         if (!reads.isEmpty()) {
-            run(ranges, used, listener);
+            run(ranges, listener);
         }
     }
 
-    private void run(List<Range> ranges, int bytes, Listener listener) throws IOException {
+    private void run(List<Range> ranges, Listener listener) throws IOException {
         long start = System.nanoTime();
         idle = false;
         int accepted = queue.submit(reads);
@@ -73,7 +73,7 @@ final class ReadBatch {
         }
         idle = true;
         if (accepted > 0) {
-            listener.batchEnded(bytes, start);
+            listener.batchEnded(accepted, start);
         }
         for (int i = 0; i < accepted; i++) {
             Range range = ranges.get(indexes[i]);

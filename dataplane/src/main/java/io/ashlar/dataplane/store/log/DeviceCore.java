@@ -615,8 +615,10 @@ final class DeviceCore {
     /**
      * Does one step of all background work, and starts a sync if one is due. Call this after {@link
      * #flush}.
+     *
+     * @param mayClean false on an event loop, which must not block on the cleaner's reads
      */
-    void runBackgroundStep() {
+    void runBackgroundStep(boolean mayClean) {
         if (failure.isPresent()) {
             return;
         }
@@ -625,7 +627,7 @@ final class DeviceCore {
             long written = tail.takeWritten();
             // Requests that wait for map memory need a checkpoint, not garbage collection.
             boolean forSpace = !device.cache.full() && !durability.expectsSnapshots();
-            housekeeping.step(written, !parked.isEmpty() && forSpace);
+            housekeeping.step(written, !parked.isEmpty() && forSpace, mayClean);
             unpark();
             answerAppended();
             written += tail.takeWritten();
@@ -656,9 +658,11 @@ final class DeviceCore {
         return !busy() && parked.isEmpty() && mapMisses.isEmpty() && !space.isVeryShort();
     }
 
-    /** Returns whether parked requests wait for a running sync or checkpoint. */
+    /** Returns whether parked requests wait for a running sync, checkpoint or read. */
     private boolean awaitsIoTask() {
-        return durability.expectsSnapshots() ? durability.running() : checkpoint.running();
+        return durability.expectsSnapshots()
+                ? durability.running()
+                : checkpoint.running() || housekeeping.awaitsRead();
     }
 
     /** Returns whether requests are waiting for space, map memory or a table update. */

@@ -276,7 +276,7 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
             if (!core.awaitsSync() || !syncsInline()) {
                 execute(completions::deliver);
             }
-            execute(core::runBackgroundStep);
+            execute(() -> core.runBackgroundStep(Thread.currentThread().equals(thread)));
         } finally {
             batch.clear();
             execute(completions::deliver);

@@ -64,8 +64,11 @@ final class LogScan {
         this.log = log;
         this.segments = segments;
         this.synced = synced;
+        long size = log.size();
         int[] unsettled =
-                IntStream.range(0, segments.count()).filter(i -> !isSettled(i, from)).toArray();
+                IntStream.range(0, segments.count())
+                        .filter(i -> segments.start(i) < size && !isSettled(i, from))
+                        .toArray();
         int prefetched = 0;
         for (int n = 0; n < unsettled.length; n++) {
             int end = Math.min(n + HEADERS_IN_FLIGHT, unsettled.length);

@@ -121,13 +121,13 @@ final class DirectBatchReaderTest {
 
     private Outcome read(BatchReader reader, List<Range> ranges) {
         List<Integer> received = new ArrayList<>();
-        List<Long> batches = new ArrayList<>();
+        List<Integer> batches = new ArrayList<>();
         reader.read(
                 ranges,
                 new BatchReader.Listener() {
                     @Override
-                    public void batchEnded(long bytes, long startNanos) {
-                        batches.add(bytes);
+                    public void batchEnded(int reads, long startNanos) {
+                        batches.add(reads);
                     }
 
                     @Override

@@ -31,6 +31,7 @@ final class BenchDevice implements IoTaskRunner {
     private final DeviceCore core;
     private final Device device;
     private final ArrayDeque<IoTask> syncs = new ArrayDeque<>();
+    private boolean mayClean = true;
     private boolean holdsBackground;
     private int heldBackground;
 
@@ -76,7 +77,7 @@ final class BenchDevice implements IoTaskRunner {
 
     void flush() {
         core.flush();
-        core.runBackgroundStep();
+        core.runBackgroundStep(mayClean);
     }
 
     /** Runs and completes the pending sync, if there is one. */
@@ -93,6 +94,11 @@ final class BenchDevice implements IoTaskRunner {
     /** Returns the bytes that the cleaner has moved. */
     long cleanedBytes() {
         return core.use().cleanedBytes();
+    }
+
+    /** From now on, the device runs as it does on an event loop. */
+    void runInline() {
+        mayClean = false;
     }
 
     /** From now on, background tasks never complete. */

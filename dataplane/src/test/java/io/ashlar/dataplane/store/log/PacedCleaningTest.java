@@ -95,6 +95,14 @@ class PacedCleaningTest {
     }
 
     @Test
+    void anEventLoopDoesNotClean() {
+        fill(80);
+        overwrite(blocks);
+        device.runInline();
+        assertEquals(0, overwrite(SEGMENT_BLOCKS));
+    }
+
+    @Test
     void cleaningStopsWhenTheWritesStop() {
         fill(80);
         overwrite(blocks);

@@ -14,15 +14,13 @@ record PlainBatchReader(ByteSource source) implements BatchReader {
     @Override
     public void read(List<Range> ranges, Listener listener) {
         long start = System.nanoTime();
-        long total = 0;
         for (int i = 0; i < ranges.size(); i++) {
             byte[] bytes = new byte[ranges.get(i).length()];
-            total += bytes.length;
             if (fill(bytes, ranges.get(i).at())) {
                 listener.received(i, MemorySegment.ofArray(bytes));
             }
         }
-        listener.batchEnded(total, start);
+        listener.batchEnded(ranges.size(), start);
     }
 
     private boolean fill(byte[] bytes, long at) {

@@ -180,13 +180,13 @@ final class ScatteredReadsTest {
     }
 
     @Test
-    void uncachedPiecesAreReadDirectlyAfterAFewProbesAndCountAsOneRequest() {
+    void uncachedPiecesAreReadDirectlyAfterAFewProbesAndEachCountsAsARequest() {
         scatter(1, 1);
         assertContent();
         assertEquals(BLOCKS, direct.size());
         assertEquals(List.of(), buffered);
         assertEquals(8, probes.get());
-        assertEquals(1, store.takeLatency().reads());
+        assertEquals(BLOCKS, store.takeLatency().reads());
     }
 
     @Test

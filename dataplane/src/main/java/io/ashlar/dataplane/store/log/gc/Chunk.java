@@ -26,6 +26,9 @@ final class Chunk {
                     .thenComparingLong(block -> block.owner().birth())
                     .thenComparingLong(Block::number);
 
+    /** Bounds the heap that a chunk of very short records takes. */
+    private static final int MAX_RECORDS = 1024;
+
     /** The log offset of a chunk's first record, and the end and the salt of its segment. */
     record Start(long at, long segmentEnd, long salt) {}
 
@@ -64,6 +67,7 @@ final class Chunk {
         long at = start.at();
         Optional<RecordFrame> frame = reader.record(at);
         while (frame.isPresent()
+                && records.size() < MAX_RECORDS
                 && (records.isEmpty()
                         || at + frame.get().recordBytes() <= start.at() + buffer.length)) {
             add(frame.get(), at);

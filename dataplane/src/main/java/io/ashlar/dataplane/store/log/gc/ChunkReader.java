@@ -71,9 +71,10 @@ final class ChunkReader {
         }
     }
 
-    /** Discards the prefetched chunk, because the cleaner has given up its segment. */
+    /** Discards the prefetched chunk and the buffers, because the cleaner has left its segment. */
     void discard() {
         latest = Optional.empty();
+        buffers.clear();
     }
 
     private Optional<Prefetch> latestAt(Chunk.Start start) {

@@ -156,16 +156,16 @@ public final class Cleaner {
     }
 
     /**
-     * Moves about {@code budget} bytes, or fewer if map pages must be loaded. Reads a chunk itself
-     * if its prefetch has not completed.
+     * Processes about {@code budget} bytes of the victim, live or dead, or fewer if map pages must
+     * be loaded. Reads a chunk itself if its prefetch has not completed.
      */
     public void step(long budget) throws IOException {
-        step(budget, Long.MAX_VALUE, /* mayBlock= */ true);
+        step(budget, budget, /* mayBlock= */ true);
     }
 
     /**
-     * Like {@link #step(long)}, but stops at a chunk that is still being read, or after about
-     * {@code distance} bytes of the victim, live or dead. Returns the distance covered.
+     * Moves about {@code budget} bytes, but stops at a chunk that is still being read, or after
+     * about {@code distance} bytes of the victim, live or dead. Returns the distance covered.
      */
     long stepWithoutBlocking(long budget, long distance) throws IOException {
         return step(budget, distance, /* mayBlock= */ false);
@@ -190,6 +190,7 @@ public final class Cleaner {
                 // This is the end of the segment, or a damaged record. Live data after a damaged
                 // record stays where it is, and keeps the segment in use.
                 device.segments.cleaned(v.segment, v.generation);
+                chunks.discard();
                 victim = Optional.empty();
             } else if (!takeChunk(v, v.next.get(), mayBlock)) {
                 break;

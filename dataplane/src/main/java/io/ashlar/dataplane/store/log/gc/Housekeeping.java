@@ -25,7 +25,7 @@ public final class Housekeeping {
     /** Pruning a page examines each block, and delays writes by about 0.1 ms. */
     private static final int PRUNED_PAGES_PER_STEP = 1;
 
-    private static final int CHUNK_BYTES = 2 << 20;
+    private static final int CHUNK_BYTES = 1 << 20;
     private static final long CLEAN_BYTES_PER_STEP = 512 << 10;
     private static final long CLEAN_BYTES_WHEN_SHORT = 4 << 20;
 
@@ -161,11 +161,19 @@ public final class Housekeeping {
 
     /** Returns whether background work can still free space, without a further delete or trim. */
     public boolean mayGain() {
+        return cleaner.pinsSegment() || mayGainWithoutRead();
+    }
+
+    /** Returns whether nothing can free space until a read of the cleaner completes. */
+    public boolean awaitsRead() {
+        return cleaner.pinsSegment() && !mayGainWithoutRead();
+    }
+
+    private boolean mayGainWithoutRead() {
         return reclaiming()
                 || checkpoint.running()
                 || (progressed() && emptied() > 0)
                 || cleaner.active()
-                || cleaner.pinsSegment()
                 || (!cleaningIsFutile()
                         && cleaner.mayPick(
                                 Math.min(
@@ -191,23 +199,18 @@ public final class Housekeeping {
      *
      * @param written the bytes written to the log since the previous step
      * @param needed whether requests are waiting for space
+     * @param mayClean whether this thread may block on the cleaner's reads
      */
-    public void step(long written, boolean needed) throws IOException {
+    public void step(long written, boolean needed, boolean mayClean) throws IOException {
         logBytes += written;
         if (reclaiming()) {
             picked = 0;
         }
         clearSome();
         pruneSome();
-        if (needed || space.isVeryShort()) {
-            debt.cancel();
-            gainSpace(needed ? MAX_UTILIZATION_WHEN_BLOCKED : MAX_UTILIZATION);
-        } else if (cleans()) {
-            payDebt();
-        } else if (compacts() && compaction.step(() -> progressed() ? emptied() : 0)) {
-            begin();
+        if (mayClean) {
+            clean(needed);
         }
-        // The new debt is left to the next step, because this one may run on an event loop.
         debt.written(appendedBytes, space.shortage(emptied()));
         appendedBytes = 0;
         boolean due =
@@ -236,6 +239,17 @@ public final class Housekeeping {
                 && logBytes
                         >= Math.max(
                                 checkpointBytes / MIN_INTERVAL_DIVISOR, cost * MAX_COST_DIVISOR);
+    }
+
+    private void clean(boolean needed) throws IOException {
+        if (needed || space.isVeryShort()) {
+            debt.cancel();
+            gainSpace(needed ? MAX_UTILIZATION_WHEN_BLOCKED : MAX_UTILIZATION);
+        } else if (cleans()) {
+            payDebt();
+        } else if (compacts() && compaction.step(() -> progressed() ? emptied() : 0)) {
+            begin();
+        }
     }
 
     private void payDebt() throws IOException {

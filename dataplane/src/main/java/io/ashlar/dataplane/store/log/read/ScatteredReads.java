@@ -93,8 +93,8 @@ final class ScatteredReads {
                 ranges,
                 new BatchReader.Listener() {
                     @Override
-                    public void batchEnded(long bytes, long startNanos) {
-                        latency.ended(bytes, startNanos);
+                    public void batchEnded(int reads, long startNanos) {
+                        latency.batchEnded(reads, startNanos);
                     }
 
                     @Override

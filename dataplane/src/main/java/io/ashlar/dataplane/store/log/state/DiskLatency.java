@@ -4,8 +4,8 @@ import io.ashlar.dataplane.store.file.ByteSource;
 
 /**
  * Measures how long a device's reads, or its syncs, block on the disk. Reads on the fast path that
- * hit the page cache are not measured, and neither is the time in the store's own queues. A batch
- * of direct reads counts as one request. Thread-safe.
+ * hit the page cache are not measured, and neither is the time in the store's own queues.
+ * Thread-safe.
  */
 public final class DiskLatency {
 
@@ -23,9 +23,17 @@ public final class DiskLatency {
 
     /** Records a transfer that began at {@code startNanos} and has just ended. */
     public void ended(long bytes, long startNanos) {
+        batchEnded(Math.max(1, Math.ceilDiv(bytes, REQUEST_BYTES)), startNanos);
+    }
+
+    /**
+     * Records requests that began together at {@code startNanos} and have all ended. They share the
+     * time, because a hard disk serves them one after another.
+     */
+    public void batchEnded(long count, long startNanos) {
         long took = System.nanoTime() - startNanos;
         synchronized (this) {
-            requests += Math.max(1, Math.ceilDiv(bytes, REQUEST_BYTES));
+            requests += count;
             nanos += took;
         }
     }
