@@ -10,8 +10,8 @@ import io.ashlar.dataplane.nbd.protocol.RequestHeader;
  *
  * <p>There is one instance for each connection, confined to its loop. A connection may always have
  * one request in flight, so it never has to wait for another connection's requests to complete. If
- * all its requests hang, it is exempt from the window until they have completed, so that the client
- * can still use other extents.
+ * all its requests hang, they no longer count towards the window, so that the client can still use
+ * other extents.
  */
 final class FairShare {
 
@@ -26,11 +26,14 @@ final class FairShare {
     private final VolumeLoads.Load load;
     private final Runnable wake;
     private final Timer timer;
+
+    /** The weight of this connection's requests in flight, except for hung ones. */
     private long own;
+
     private long completions;
     private long lastStartNanos;
 
-    /** The part of {@code own} that hangs. These requests began by {@code lastHungStartNanos}. */
+    /** The weight of the hung requests, which all began by {@code lastHungStartNanos}. */
     private long hung;
 
     private long lastHungStartNanos;
@@ -49,36 +52,36 @@ final class FairShare {
 
     /** Returns whether a request may start. If not, the connection is woken later. */
     boolean admits(RequestHeader request) {
-        refused = own > 0 && hung == 0 && weight(request) > 0 && !load.admits();
+        refused = own > 0 && weight(request) > 0 && !load.admits();
         if (refused && !checkScheduled) {
             scheduleCheck();
         }
         return !refused;
     }
 
-    /** Records that a request was submitted, and returns the round to pass to {@link #ended}. */
-    long begun(RequestHeader request, long nowNanos) {
+    /** Records that a request was submitted to the volume. */
+    void begun(RequestHeader request, long nowNanos) {
         long weight = weight(request);
-        if (weight == 0) {
-            return CongestionWindow.NO_ROUND;
+        if (weight > 0) {
+            own += weight;
+            lastStartNanos = nowNanos;
+            load.begun(weight, nowNanos);
         }
-        own += weight;
-        lastStartNanos = nowNanos;
-        return load.begun(weight, hung > 0, nowNanos);
     }
 
     /** Records that a request has completed. */
-    void ended(RequestHeader request, long round, long startNanos, long nowNanos) {
+    void ended(RequestHeader request, long startNanos, long nowNanos) {
         long weight = weight(request);
         if (weight == 0) {
             return;
         }
+        if (hung >= weight && startNanos - lastHungStartNanos <= 0) {
+            hung -= weight;
+            return;
+        }
         own -= weight;
         completions++;
-        if (hung > 0 && startNanos - lastHungStartNanos <= 0) {
-            hung = Math.max(0, hung - weight);
-        }
-        load.ended(weight, round, startNanos, nowNanos);
+        load.ended(weight, startNanos, nowNanos);
         if (refused) {
             wake.run();
         }
@@ -87,13 +90,14 @@ final class FairShare {
     /** Releases the share of a closed connection. {@link #ended} must not be called afterwards. */
     void close() {
         refused = false;
-        load.leave(own);
+        load.release(own);
+        load.leave();
     }
 
     private void scheduleCheck() {
         checkScheduled = true;
         long before = completions;
-        timer.schedule(() -> checkProgress(before), load.overdueNanos());
+        timer.schedule(() -> checkProgress(before), load.hangNanos());
     }
 
     private void checkProgress(long completionsBefore) {
@@ -102,7 +106,9 @@ final class FairShare {
             return;
         }
         if (completions == completionsBefore) {
-            hung = own;
+            load.release(own);
+            hung += own;
+            own = 0;
             lastHungStartNanos = lastStartNanos;
             wake.run();
         } else {

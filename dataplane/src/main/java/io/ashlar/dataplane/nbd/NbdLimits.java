@@ -46,8 +46,11 @@ public record NbdLimits(
         Duration stallTime,
         Duration silence) {
 
-    /** Three quarters of the send queue limit of a link between servers. */
-    private static final long LINK_BYTES = 48L << 20;
+    /**
+     * Leaves room for forwarded writes in the 64 MiB send queue of a link. Twice this also fits
+     * into the write backlog of a server with the smallest default heap.
+     */
+    private static final long LINK_BYTES = 40L << 20;
 
     /** Checks the bounds. */
     public NbdLimits {

@@ -410,8 +410,9 @@ final class Transmission implements BytePool.Holder {
             window.give(exchange.cost());
             return;
         }
-        share.ended(exchange.request());
-        long nanos = System.nanoTime() - exchange.startNanos();
+        long now = System.nanoTime();
+        share.ended(exchange.request(), exchange.startNanos(), now);
+        long nanos = now - exchange.startNanos();
         metrics.done(exchange.request(), nanos);
         clients.done(exchange.request(), nanos);
         exchange.answer().send(this, exchange, result);
@@ -422,7 +423,7 @@ final class Transmission implements BytePool.Holder {
             window.give(exchange.cost());
             return;
         }
-        share.ended(exchange.request());
+        share.ended(exchange.request(), exchange.startNanos(), System.nanoTime());
         metrics.failed();
         clients.failed();
         send(replies.failure(exchange.request(), error, message), exchange.cost());

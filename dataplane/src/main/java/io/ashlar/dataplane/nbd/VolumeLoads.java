@@ -2,7 +2,6 @@ package io.ashlar.dataplane.nbd;
 
 import io.ashlar.dataplane.volume.VolumeActivity;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -10,7 +9,7 @@ import java.util.concurrent.Executor;
 /** Holds the {@link Load} of each volume that has clients on this server. Thread-safe. */
 final class VolumeLoads {
 
-    private static final Duration MIN_OVERDUE_TIME = Duration.ofMillis(100);
+    private static final Duration HANG_TIME = Duration.ofMillis(100);
 
     /**
      * Identifies a volume by its name and event loop. The loop is included because a volume that is
@@ -20,26 +19,16 @@ final class VolumeLoads {
 
     private final Map<Key, Load> loads = new HashMap<>();
     private final VolumeActivity activity;
-    private final Duration minOverdueTime;
-    private final long clockOffsetNanos;
+    private final Duration hangTime;
 
-    /**
-     * Creates an empty set.
-     *
-     * @param minOverdueTime the least time after which a request is taken to hang
-     * @param clockOffsetNanos the difference from this server's monotonic clock to a clock that all
-     *     servers share approximately
-     */
-    VolumeLoads(VolumeActivity activity, Duration minOverdueTime, long clockOffsetNanos) {
+    /** Creates an empty set in which requests count as hung after {@code hangTime}. */
+    VolumeLoads(VolumeActivity activity, Duration hangTime) {
         this.activity = activity;
-        this.minOverdueTime = minOverdueTime;
-        this.clockOffsetNanos = clockOffsetNanos;
+        this.hangTime = hangTime;
     }
 
-    /** Returns a set whose windows probe at the same times of day as those of other servers. */
     static VolumeLoads standard(VolumeActivity activity) {
-        long wallNanos = Duration.between(Instant.EPOCH, Instant.now()).toNanos();
-        return new VolumeLoads(activity, MIN_OVERDUE_TIME, wallNanos - System.nanoTime());
+        return new VolumeLoads(activity, HANG_TIME);
     }
 
     /** Registers a connection, which must call {@link Load#leave} when it closes. */
@@ -63,7 +52,7 @@ final class VolumeLoads {
 
         private final Key key;
         private final VolumeActivity.Reporter reporter = activity.reporter();
-        private final CongestionWindow window = new CongestionWindow(minOverdueTime.toNanos());
+        private final CongestionWindow window = new CongestionWindow();
         private int connections;
         private long bytes;
 
@@ -75,33 +64,33 @@ final class VolumeLoads {
             return !reporter.othersBusy() || window.admits(bytes);
         }
 
-        /**
-         * Counts a request, and returns the round to pass to {@link #ended}.
-         *
-         * @param exempt whether the request began without regard to the window
-         */
-        long begun(long weight, boolean exempt, long nowNanos) {
+        void begun(long weight, long nowNanos) {
             bytes += weight;
+            boolean wasLimited = reporter.othersBusy();
             reporter.markBusy(key.name, nowNanos);
-            if (!reporter.othersBusy()) {
-                window.suspend();
-                return CongestionWindow.NO_ROUND;
+            if (reporter.othersBusy() && !wasLimited) {
+                window.resume(nowNanos);
             }
-            return exempt ? CongestionWindow.NO_ROUND : window.begun(nowNanos + clockOffsetNanos);
         }
 
-        void ended(long weight, long round, long startNanos, long nowNanos) {
+        void ended(long weight, long startNanos, long nowNanos) {
             bytes -= weight;
-            window.ended(round, weight, nowNanos - startNanos, nowNanos + clockOffsetNanos);
+            if (reporter.othersBusy()) {
+                window.ended(weight, startNanos, nowNanos);
+            }
         }
 
-        long overdueNanos() {
-            return window.overdueNanos();
-        }
-
-        /** Unregisters a connection that still has {@code weight} bytes in flight. */
-        void leave(long weight) {
+        /** Stops counting requests whose completion will not be reported. */
+        void release(long weight) {
             bytes -= weight;
+        }
+
+        long hangNanos() {
+            return hangTime.toNanos();
+        }
+
+        /** Unregisters a connection. */
+        void leave() {
             left(this);
         }
     }

@@ -49,8 +49,6 @@ final class CongestionWindowTest {
                                 DISK,
                                 "NVMe",
                                 NVME,
-                                "distant",
-                                DISTANT,
                                 "2 % slow",
                                 bimodal(2, 10 * MILLI),
                                 "10 % slow",
@@ -81,7 +79,7 @@ final class CongestionWindowTest {
         }
         Client client = model.add("v", workload);
         model.run(SECOND);
-        return model.rate(client::bytes, 9 * SECOND);
+        return model.rate(client::bytes, 4 * SECOND);
     }
 
     private static void assertAtLeast(double least, double actual) {
@@ -108,8 +106,10 @@ final class CongestionWindowTest {
         }
         model.run(10 * SECOND);
 
-        // A request of 128 KiB takes 0.9 ms, so this allows a queue of four for each volume.
-        assertAtLeast(275.0 / count, model.rate(writer::requests, 5 * SECOND));
+        // A request of 128 KiB takes 0.9 ms. Several volumes may raise the queue to the highest
+        // target, or to four requests each.
+        double longestMillis = count == 1 ? 3.6 : Math.max(11, count * 3.7);
+        assertAtLeast(1000 / longestMillis, model.rate(writer::requests, 5 * SECOND));
         double share = throughput(DISK, GREEDY, false) / count;
         for (Client one : greedy) {
             assertAtLeast((count == 1 ? 0.9 : 0.7) * share, model.rate(one::bytes, 5 * SECOND));
@@ -128,8 +128,15 @@ final class CongestionWindowTest {
     }
 
     @Test
+    void aPathThatIsSlowerThanEveryTargetKeepsTheSlowPathWindow() {
+        double perRoundTrip = throughput(DISTANT, GREEDY, true) * 20 * MILLI / SECOND;
+
+        assertAtLeast(0.9 * CongestionWindow.SLOW_PATH_BYTES, perRoundTrip);
+    }
+
+    @Test
     void aRateLimitIsNotCongestion() {
-        QueueModel model = new QueueModel(DISTANT);
+        QueueModel model = new QueueModel(new Path(5 * MICRO, 1.25, _ -> 5 * MILLI));
         model.addLightNeighbour();
         Client client = model.add("v", GREEDY);
         client.limitIops(2000);
@@ -138,9 +145,8 @@ final class CongestionWindowTest {
         assertEquals(2000, model.rate(client::requests, 10 * SECOND), 100);
     }
 
-    /** The times include some just before and during the probe at 2.147 s. */
     @ParameterizedTest
-    @ValueSource(ints = {1500, 2140, 2150, 2160})
+    @ValueSource(ints = {10, 30, 1000, 1020, 1040, 1500})
     void throughputAndShortQueuesReturnAfterAStall(int atMillis) {
         QueueModel model = new QueueModel(NVME);
         Client writer = model.add("writer", WRITER);
@@ -178,33 +184,42 @@ final class CongestionWindowTest {
         Client unlimited = alone.add("v", GREEDY);
         alone.run(3 * SECOND);
 
-        assertAtLeast(0.9 * unlimited.requests(), client.requests());
+        assertAtLeast(0.9 * unlimited.requests(), (double) client.requests());
+    }
+
+    @Test
+    void aVolumeThatWritesInBurstsGetsALargerWindow() {
+        QueueModel model = new QueueModel(NVME);
+        model.addLightNeighbour();
+        Client client = model.add("v", new Workload(16, _ -> 128 * KIB));
+        client.issueInBursts(3 * SECOND);
+        model.run(61 * SECOND);
+
+        // At the minimum window, a burst takes 8.6 ms.
+        assertTrue(client.nanosIntoBurst() < 2 * MILLI, client.nanosIntoBurst() + " ns");
     }
 
     @Test
     void aWindowThatIsNotFilledShrinksIfLatencyIsHighAndNeverGrows() {
-        CongestionWindow window = new CongestionWindow(SECOND);
+        CongestionWindow window = new CongestionWindow();
         long now = 0;
-        window.begun(now);
-        for (int i = 0; i < 7; i++) {
-            window.admits(Long.MAX_VALUE);
-            now = round(window, now, 25 * MILLI);
+        while (!window.admits(4 * MIB)) {
+            now = round(window, now, MILLI);
         }
         for (int i = 0; i < 7; i++) {
-            now = round(window, now, 25 * MILLI);
+            now = round(window, now, MILLI);
         }
-        assertTrue(window.admits(8 * MIB));
-        assertFalse(window.admits(16 * MIB));
-        now = round(window, now, 50 * MILLI);
+        assertFalse(window.admits(8 * MIB));
+        for (int i = 0; i < 4; i++) {
+            now = round(window, now, 3 * MILLI);
+        }
 
-        now = round(window, now, 200 * MILLI);
-        round(window, now, 200 * MILLI);
-
-        assertFalse(window.admits(4 * MIB));
+        assertFalse(window.admits(2 * MIB));
     }
 
     private static long round(CongestionWindow window, long now, long latencyNanos) {
-        window.ended(window.begun(now), 4 * KIB, latencyNanos, now + latencyNanos);
-        return now + latencyNanos;
+        long end = now + 20 * MILLI;
+        window.ended(4 * KIB, end - latencyNanos, end);
+        return end;
     }
 }

@@ -27,7 +27,7 @@ final class DeferredRequestsTest {
     @Test
     @Timeout(60)
     void aClientThatLeavesIsSeenToAndNothingOfItIsExecutedLater() throws Exception {
-        VolumeLoads neverOverdue = new VolumeLoads(new VolumeActivity(), Duration.ofHours(1), 0);
+        VolumeLoads neverOverdue = new VolumeLoads(new VolumeActivity(), Duration.ofHours(1));
         try (TestServer server = TestServer.sharing(directory, neverOverdue)) {
             var volume = server.directory.add("v", 64 << 20);
             server.directory.add("n", 1 << 20);
@@ -55,7 +55,8 @@ final class DeferredRequestsTest {
     void deferredRequestsBeginIfThoseInFlightHang() throws Exception {
         VolumeActivity activity = new VolumeActivity();
         activity.reporter().markBusy("n", System.nanoTime() + Duration.ofHours(1).toNanos());
-        try (TestServer server = TestServer.sharing(directory, VolumeLoads.standard(activity))) {
+        try (TestServer server =
+                TestServer.sharing(directory, new VolumeLoads(activity, Duration.ofMillis(1)))) {
             var volume = server.directory.add("v", 64 << 20);
             try (RawClient client = RawClient.attach(server.address(), "v", Dialect.SIMPLE)) {
                 volume.steering().replies = _ -> {};

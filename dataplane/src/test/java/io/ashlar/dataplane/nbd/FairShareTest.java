@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.nbd;
 
-import static io.ashlar.dataplane.nbd.CongestionWindow.NO_ROUND;
 import static io.ashlar.dataplane.nbd.QueueModel.MILLI;
 import static io.ashlar.dataplane.nbd.QueueModel.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -26,7 +25,7 @@ final class FairShareTest {
     private static final int ALL = 100;
 
     private final VolumeActivity activity = new VolumeActivity();
-    private final VolumeLoads loads = new VolumeLoads(activity, QueueModel.OVERDUE, 0);
+    private final VolumeLoads loads = new VolumeLoads(activity, QueueModel.HANG_TIME);
     private final Queue<Runnable> timers = new ArrayDeque<>();
     private int woken;
 
@@ -45,7 +44,7 @@ final class FairShareTest {
 
     private static void complete(FairShare share, int writes, long start) {
         for (int i = 0; i < writes; i++) {
-            share.ended(WRITE, NO_ROUND, start, start + MILLI);
+            share.ended(WRITE, start, start + MILLI);
         }
     }
 
@@ -89,7 +88,7 @@ final class FairShareTest {
     }
 
     @Test
-    void aConnectionHasNoBoundUntilItsHungRequestsHaveCompleted() {
+    void hungRequestsNoLongerCountTowardsTheWindow() {
         connect("modest").begun(WRITE, 0);
         FairShare share = connect("v");
         assertEquals(4, admitted(share, WRITE, MILLI));
@@ -97,12 +96,11 @@ final class FairShareTest {
         timers.remove().run();
 
         assertEquals(1, woken);
-        assertEquals(ALL, admitted(share, WRITE, 101 * MILLI));
-        complete(share, ALL / 2, 101 * MILLI);
-        complete(share, 3, MILLI);
-        assertTrue(share.admits(WRITE));
-        complete(share, 1, MILLI);
+        assertEquals(4, admitted(share, WRITE, 101 * MILLI));
+        complete(share, 4, MILLI);
         assertFalse(share.admits(WRITE));
+        complete(share, 1, 101 * MILLI);
+        assertTrue(share.admits(WRITE));
     }
 
     @Test

@@ -21,7 +21,7 @@ final class QueueModel {
     static final long MICRO = 1_000;
     static final long MILLI = 1_000_000;
     static final long SECOND = 1_000_000_000;
-    static final Duration OVERDUE = Duration.ofMillis(100);
+    static final Duration HANG_TIME = Duration.ofMillis(100);
 
     private static final Executor LOOP = Runnable::run;
 
@@ -98,6 +98,8 @@ final class QueueModel {
         private final FairShare share;
         private final ArrayDeque<RequestHeader> deferred = new ArrayDeque<>();
         private long intervalNanos;
+        private long burstNanos = 1;
+        private long completedAt;
         private long nextIssueAt;
         private long bytes;
         private long requests;
@@ -106,7 +108,7 @@ final class QueueModel {
             this.workload = workload;
             this.share =
                     new FairShare(
-                            new VolumeLoads(activity, OVERDUE, 0).enter(volume, LOOP),
+                            new VolumeLoads(activity, HANG_TIME).enter(volume, LOOP),
                             this::pump,
                             (task, nanos) -> after(nanos, task));
         }
@@ -114,6 +116,16 @@ final class QueueModel {
         /** Delays requests before they reach the share, as a volume's rate limit does. */
         void limitIops(long iops) {
             intervalNanos = SECOND / iops;
+        }
+
+        /** Makes the client issue its requests only at multiples of a period. */
+        void issueInBursts(long nanos) {
+            burstNanos = nanos;
+        }
+
+        /** Returns the time from the start of a burst to the latest completion. */
+        long nanosIntoBurst() {
+            return completedAt % burstNanos;
         }
 
         long bytes() {
@@ -125,7 +137,8 @@ final class QueueModel {
         }
 
         private void issue() {
-            nextIssueAt = Math.max(now, nextIssueAt + intervalNanos);
+            long earliest = Math.max(now, nextIssueAt + intervalNanos);
+            nextIssueAt = Math.ceilDiv(earliest, burstNanos) * burstNanos;
             after(nextIssueAt - now, this::receive);
         }
 
@@ -142,7 +155,7 @@ final class QueueModel {
 
         private void submit(RequestHeader request) {
             long start = now;
-            long round = share.begun(request, start);
+            share.begun(request, start);
             long service = path.requestNanos() + (long) (request.length() / path.bytesPerNano());
             queueFreeAt = Math.max(queueFreeAt, now) + service;
             after(
@@ -150,7 +163,8 @@ final class QueueModel {
                     () -> {
                         bytes += request.length();
                         requests++;
-                        share.ended(request, round, start, now);
+                        completedAt = now;
+                        share.ended(request, start, now);
                         issue();
                     });
         }
