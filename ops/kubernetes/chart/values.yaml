@@ -50,7 +50,7 @@ server:
   # Uses the nodes' network instead of the pod network. Allows only one server per node.
   hostNetwork: false
   javaOptions: ""
-  # A memory limit would also limit the page cache.
+  # A server sizes its heap and its map cache by the memory request. A memory limit would also limit the page cache.
   resources:
     requests: {cpu: 250m, memory: 1Gi}
   priorityClassName: system-cluster-critical

@@ -38,6 +38,11 @@ spec:
       env:
         {{- include "ashlar.fieldVariable" (list "POD_NAME" "metadata.name") | nindent 8 }}
         {{- include "ashlar.fieldVariable" (list "POD_IP" "status.podIP") | nindent 8 }}
+        {{- if dig "requests" "memory" "" (.Values.server.resources | default dict) }}
+        - name: ASHLAR_MEMORY_MIB
+          valueFrom:
+            resourceFieldRef: {resource: requests.memory, divisor: 1Mi}
+        {{- end }}
         {{- with .Values.server.javaOptions }}
         - {name: ASHLAR_DAEMON_JAVA_OPTS, value: {{ quote . }}}
         {{- end }}

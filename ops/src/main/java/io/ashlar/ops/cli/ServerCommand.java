@@ -194,7 +194,7 @@ final class ServerCommand implements Runnable {
             description =
                     "The maximum off-heap memory per device for caching its block map. "
                             + "The map needs 4KiB for each 1MiB of data; what does not fit is read from disk on demand"
-                            + " (default: 1GiB, and more on a machine with over 8GiB per device).")
+                            + " (default: 1GiB, or more on a large machine).")
     private Optional<ByteSize> mapMemory = Optional.empty();
 
     @Option(

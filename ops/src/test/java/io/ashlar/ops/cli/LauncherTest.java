@@ -180,6 +180,15 @@ class LauncherTest {
         assertFalse(startServer("256000", options, 0).contains("-XX:+UseG1GC"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"-Downer=a@b", "-XX:+UseDynamicNumberOfGCThreads"})
+    void otherOptionsKeepG1WithAFlexibleYoungGeneration(String options) throws Exception {
+        List<String> started = startServer("256000", options, 0);
+
+        assertTrue(started.contains("-XX:+UseG1GC"), started::toString);
+        assertFalse(started.contains("-XX:NewRatio=4"), started::toString);
+    }
+
     @Test
     void theDetectedMemoryEqualsTheLimitThatJavaDetects() throws Exception {
         long bytes =

@@ -229,6 +229,15 @@ class ChartIT {
     }
 
     @Test
+    void aServerSizesItselfByItsMemoryRequestIfItHasOne() {
+        String withRequest = find(render(CLUSTER), "StatefulSet", "ashlar-server").toString();
+        assertTrue(withRequest.contains("\"resource\":\"requests.memory\""), withRequest);
+
+        List<JsonNode> without = render(CLUSTER, "--set=server.resources=null");
+        assertFalse(without.toString().contains("ASHLAR_MEMORY_MIB"));
+    }
+
+    @Test
     void largeNumbersKeepTheirDigits() {
         JsonNode storageClass = find(render(ALL_FEATURES, ALL_APIS), "StorageClass", "ashlar");
         assertEquals("1000000", storageClass.at("/parameters/iops").textValue());
