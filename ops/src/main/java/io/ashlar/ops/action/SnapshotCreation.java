@@ -30,11 +30,17 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * Takes snapshots of one or more volumes, all or none. It records the request in the metadata
  * group, and polls until the volumes' coordinators have taken the snapshots. On failure or timeout
- * it deletes the snapshots again.
+ * it deletes the snapshots again. If a coordinator aborts a group of snapshots, because another was
+ * briefly slow, the whole group is requested again.
  */
 public final class SnapshotCreation {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+    /** Each attempt at a group of snapshots may pause the volumes' writes for 0.5 s. */
+    private static final int GROUP_ATTEMPTS = 3;
+
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
     /** How many events to search for the reason why a snapshot has just failed. */
     private static final int RECENT_EVENTS = 50;
@@ -49,13 +55,30 @@ public final class SnapshotCreation {
         this.deadline = System.nanoTime() + timeout.toNanos();
     }
 
+    /** A coordinator has aborted the snapshots. */
+    private static final class AbortedException extends Exception {
+        AbortedException(String message) {
+            super(message);
+        }
+    }
+
     public SnapshotsReport run(List<SnapshotName> names) {
-        List<SnapshotRow> planned = plan(names);
-        try {
-            return awaitTaken(names, planned);
-        } catch (StorageException e) {
-            throw new StorageException(
-                    e.code(), e.getMessage() + "; " + rollBack(names, planned), e);
+        for (int attempt = 1; ; attempt++) {
+            List<SnapshotRow> planned = plan(names);
+            try {
+                return awaitTaken(names, planned);
+            } catch (AbortedException e) {
+                // The metadata group has cancelled all snapshots of this attempt.
+                if (names.size() == 1 || attempt == GROUP_ATTEMPTS || !pause(RETRY_INTERVAL)) {
+                    throw new StorageException(
+                            ErrorCode.UNAVAILABLE,
+                            e.getMessage() + "; " + rollBack(names, planned),
+                            e);
+                }
+            } catch (StorageException e) {
+                throw new StorageException(
+                        e.code(), e.getMessage() + "; " + rollBack(names, planned), e);
+            }
         }
     }
 
@@ -73,19 +96,20 @@ public final class SnapshotCreation {
         // A new leader refuses until all servers have reported their feature levels.
         while (answer instanceof Answer.Rejected(ErrorCode code, String _)
                 && code == ErrorCode.UNAVAILABLE
-                && pause()) {
+                && pause(POLL_INTERVAL)) {
             answer = metadata.submit(command);
         }
         return Answers.expect(answer, Answer.Snapshots.class).snapshots();
     }
 
-    /** Sleeps for one poll interval, and returns false if the deadline has passed. */
-    private boolean pause() {
-        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+    /** Sleeps, and returns false if the deadline has passed. */
+    private boolean pause(Duration interval) {
+        LockSupport.parkNanos(interval.toNanos());
         return System.nanoTime() - deadline < 0;
     }
 
-    private SnapshotsReport awaitTaken(List<SnapshotName> names, List<SnapshotRow> planned) {
+    private SnapshotsReport awaitTaken(List<SnapshotName> names, List<SnapshotRow> planned)
+            throws AbortedException {
         Map<VolumeId, String> volumes = new HashMap<>();
         List<SnapshotRow> taken = new ArrayList<>();
         for (int i = 0; i < planned.size(); i++) {
@@ -95,23 +119,26 @@ public final class SnapshotCreation {
         return SnapshotsReport.of(volumes, taken, Instant.now());
     }
 
-    private SnapshotRow awaitTaken(
-            List<SnapshotName> names, SnapshotName name, SnapshotRow planned) {
+    private SnapshotRow awaitTaken(List<SnapshotName> names, SnapshotName name, SnapshotRow planned)
+            throws AbortedException {
         while (true) {
             VolumeView view =
                     Answers.expect(
                                     metadata.ask(new Query.ReadVolume(planned.volume())),
                                     Answer.Volume.class)
                             .view();
-            SnapshotRow now =
+            Optional<SnapshotRow> found =
                     view.namedSnapshots().stream()
                             .filter(row -> row.id().equals(planned.id()))
-                            .findFirst()
-                            .orElseThrow(() -> gone(names, name));
+                            .findFirst();
+            if (found.isEmpty()) {
+                throw new AbortedException(abortReason(names, name));
+            }
+            SnapshotRow now = found.get();
             if (now.taken()) {
                 return now;
             }
-            if (!pause()) {
+            if (!pause(POLL_INTERVAL)) {
                 throw new StorageException(
                         ErrorCode.UNAVAILABLE,
                         "snapshot '%s' was not taken within %d s: %s"
@@ -123,18 +150,20 @@ public final class SnapshotCreation {
     /**
      * Explains why a requested snapshot has disappeared. If one snapshot of a group fails, all of
      * them are cancelled.
+     *
+     * @throws StorageException {@code CONFLICT} if no coordinator has aborted it
      */
-    private StorageException gone(List<SnapshotName> names, SnapshotName name) {
+    private String abortReason(List<SnapshotName> names, SnapshotName name) {
         if (metadata.ask(new Query.ReadNews(-RECENT_EVENTS, RECENT_EVENTS))
                 instanceof Answer.News events) {
             for (NewsRow row : events.rows().reversed()) {
                 if (row.kind() == NewsKind.SNAPSHOT_FAILED
                         && names.contains(new SnapshotName(row.volume(), row.other()))) {
-                    return new StorageException(ErrorCode.UNAVAILABLE, EventsReport.message(row));
+                    return EventsReport.message(row);
                 }
             }
         }
-        return new StorageException(
+        throw new StorageException(
                 ErrorCode.CONFLICT, "snapshot '" + name + "' was deleted meanwhile");
     }
 

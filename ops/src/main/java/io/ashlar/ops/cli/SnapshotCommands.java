@@ -68,7 +68,7 @@ final class SnapshotCommands {
                 "Takes snapshots of volumes, which may be in use, and waits until "
                         + "they are durable.",
                 "Up to 100 volumes that are named together are captured at one "
-                        + "instant, which pauses their writes for at most 0.5 s. If any "
+                        + "instant, which pauses their writes for at most 0.5 s in each of up to three attempts. If any "
                         + "snapshot times out, none is kept."
             })
     void create(

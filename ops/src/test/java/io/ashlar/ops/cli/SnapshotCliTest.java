@@ -58,6 +58,8 @@ class SnapshotCliTest implements MetadataClient {
     private final Set<String> dead = new HashSet<>();
     private boolean heard = true;
     private boolean hurried;
+    private int aborts;
+    private Runnable afterAbort = () -> {};
     private String out = "";
     private String err = "";
 
@@ -133,6 +135,8 @@ class SnapshotCliTest implements MetadataClient {
             SnapshotRow first = rows.getFirst();
             catalog.submit(
                     new Command.GiveUpSnapshot(first.volume(), first.id(), "held for 500 ms"));
+            aborts++;
+            afterAbort.run();
         }
     }
 
@@ -304,7 +308,7 @@ class SnapshotCliTest implements MetadataClient {
     }
 
     @Test
-    void saysAtOnceWhyACoordinatorHasGivenUp() throws Exception {
+    void saysWhyACoordinatorHasAbortedEveryAttempt() throws Exception {
         dead.add("log");
         hurried = true;
         assertEquals(1, run("snapshot", "create", "data@a", "log@b"));
@@ -312,7 +316,18 @@ class SnapshotCliTest implements MetadataClient {
                 "ashlar: snapshot data@a was not taken: held for 500 ms; still waiting for 'log'"
                         + " on server 'server-1'; none is kept\n",
                 err);
+        assertEquals(3, aborts);
         assertEquals(List.of(), names("snapshot", "list", "-o", "json"));
+    }
+
+    @Test
+    void requestsAGroupAgainThatACoordinatorHasAborted() throws Exception {
+        dead.add("log");
+        hurried = true;
+        afterAbort = dead::clear;
+        assertEquals(0, run("snapshot", "create", "data@a", "log@b"), () -> err);
+        assertEquals(1, aborts);
+        assertEquals(2, names("snapshot", "list", "-o", "json").size());
     }
 
     @Test
