@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,7 @@ class BackupS3IT {
 
     private static final Duration LIMIT = Duration.ofMinutes(20);
 
-    private static final List<String> SCENARIOS =
+    private static final List<String> FULL_FORM =
             List.of(
                     "slow-downs-and-lost-replies",
                     "outage-during-a-backup",
@@ -25,6 +26,14 @@ class BackupS3IT {
                     "resume-after-a-kill",
                     "prune-and-create-together",
                     "wrong-settings");
+
+    private static final List<String> SCENARIOS =
+            TestForm.choose(
+                    List.of(
+                            "slow-downs-and-lost-replies",
+                            "resume-after-a-kill",
+                            "prune-and-create-together"),
+                    FULL_FORM);
 
     @Test
     void backupsSurviveTheFaultsOfRealServers() {
@@ -36,7 +45,10 @@ class BackupS3IT {
         Program.requireFile(
                 Path.of("target", "s3-servers", "fetched"),
                 "MinIO and Garage: run ops/s3-test --fetch");
-        String printed = Program.run(LIMIT, Path.of("s3-test").toAbsolutePath().toString());
+        List<String> command =
+                new ArrayList<>(List.of(Path.of("s3-test").toAbsolutePath().toString()));
+        command.addAll(SCENARIOS);
+        String printed = Program.run(LIMIT, command.toArray(String[]::new));
         System.out.println(printed);
         assertEquals(
                 SCENARIOS,

@@ -1,6 +1,7 @@
 package io.ashlar.ops.process;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,8 +11,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that a downloaded copy of Ashlar runs from the directory in which it is placed. */
@@ -29,6 +31,8 @@ class FreshCopyIT {
 
     @TempDir Path scratch;
 
+    @TempDir Path cloneScratch;
+
     @BeforeAll
     static void findWhatIsNeeded() {
         Program.require("nbdinfo", "libnbd-bin");
@@ -37,9 +41,17 @@ class FreshCopyIT {
                 "root".equals(System.getProperty("user.name")), "only root can make a network");
     }
 
+    /** Building a clone takes ten times as long as running the archive. */
+    @TestFactory
+    List<DynamicTest> aCopyServes() {
+        DynamicTest archive =
+                dynamicTest("archive", this::theArchiveServesAnOrdinaryUserWithoutItsSources);
+        DynamicTest clone = dynamicTest("clone", this::aCloneBuildsItselfAndServes);
+        return TestForm.choose(List.of(archive), List.of(archive, clone));
+    }
+
     /** Runs as the user "nobody", in a directory owned by that user, with the build tree hidden. */
-    @Test
-    void theArchiveServesAnOrdinaryUserWithoutItsSources() throws IOException {
+    private void theArchiveServesAnOrdinaryUserWithoutItsSources() throws IOException {
         Path archive;
         try (var made = Files.newDirectoryStream(Path.of("target"), "ashlar-*.tar.gz")) {
             var files = made.iterator();
@@ -53,25 +65,24 @@ class FreshCopyIT {
         Program.run(LIMIT, "chown", "-R", "nobody", scratch.toString());
 
         String launcher = Program.run(LIMIT, "find", scratch + "", "-path", "*/bin/ashlar").strip();
-        assertServes(launcher, TREE);
+        assertServes(launcher, scratch, TREE);
     }
 
-    @Test
-    void aCloneBuildsItselfAndServes() {
+    private void aCloneBuildsItselfAndServes() {
         String url = "file://" + TREE;
-        String clone = scratch.resolve("clone").toString();
+        String clone = cloneScratch.resolve("clone").toString();
         String there = "git -C \"$0\" rev-parse --is-inside-work-tree 2>&1 || true";
         Program.require(
                 Program.run(LIMIT, "sh", "-c", there, TREE).startsWith("true"),
                 TREE + " is no git repository that could be cloned");
         Program.run(LIMIT, "git", "clone", "-q", url, clone);
 
-        assertServes(clone + "/ops/bin/ashlar");
+        assertServes(clone + "/ops/bin/ashlar", cloneScratch);
     }
 
-    private void assertServes(String launcher, String... gone) {
+    private static void assertServes(String launcher, Path directory, String... gone) {
         List<String> words = new ArrayList<>(List.of("env", "-u", "ASHLAR_BUILD", SERVE));
-        words.addAll(List.of(launcher, scratch.toString()));
+        words.addAll(List.of(launcher, directory.toString()));
         words.addAll(List.of(gone));
         String printed = Program.run(LIMIT, words.toArray(String[]::new));
         assertTrue(printed.contains("\n" + (64 << 20) + "\n"), printed);

@@ -19,11 +19,11 @@ class KubernetesIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(30);
 
-    private static final List<String> SHORT_FORM =
-            List.of("manifests", "install", "examples", "pod-deletions-on-one-node");
+    private static final List<String> SHORT_FORM = List.of("manifests", "install", "examples");
 
     private static final List<String> FULL_FORM_ONLY =
             List.of(
+                    "pod-deletions-on-one-node",
                     "upgrade",
                     "readable-master-key",
                     "unreachable-metadata",
