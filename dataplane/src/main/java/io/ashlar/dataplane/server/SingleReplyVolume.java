@@ -5,6 +5,7 @@ import io.ashlar.dataplane.volume.Allocation;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.ExportInfo;
+import io.ashlar.dataplane.volume.HostPath;
 import io.ashlar.dataplane.volume.Reply;
 import io.netty.channel.EventLoop;
 import java.util.List;
@@ -78,6 +79,11 @@ final class SingleReplyVolume implements AttachedVolume {
     @Override
     public void arrive(Reply<Done> reply) {
         volume.arrive(new Once<>(reply));
+    }
+
+    @Override
+    public void arrive(HostPath path, Reply<Done> reply) {
+        volume.arrive(path, new Once<>(reply));
     }
 
     @Override

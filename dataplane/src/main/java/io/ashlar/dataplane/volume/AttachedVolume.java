@@ -69,6 +69,19 @@ public interface AttachedVolume {
     }
 
     /**
+     * Announces a new path of a multipath host, instead of {@link #arrive(Reply)}. The host must
+     * not be able to send requests on the path before the reply, and the path has been told its
+     * state by then. From now on, a change takes effect only while the path holds the host's claim.
+     * A change that has lost the claim fails with {@code FENCED}, and the host should repeat it.
+     *
+     * <p>The default suits an export that accepts no changes. A wrapper must delegate this call.
+     */
+    default void arrive(HostPath path, Reply<Done> reply) {
+        path.changed(HostPath.State.OPTIMIZED);
+        arrive(reply);
+    }
+
+    /**
      * Registers a callback that checks whether the client is still connected. It runs on the loop,
      * for example when another client attaches. If the client has disconnected, the callback must
      * detach before it returns, and must submit none of the client's remaining requests.
