@@ -1,0 +1,18 @@
+package io.ashlar.dataplane.nvme.auth;
+
+import java.util.Optional;
+
+/** Decides which hosts must authenticate, and with which secrets. Thread-safe and non-blocking. */
+public interface HostSecrets {
+
+    /** No host has to authenticate. */
+    HostSecrets NONE = (_, _) -> Optional.empty();
+
+    /**
+     * Starts the authentication of one queue.
+     *
+     * @param subsystemNqn the name exactly as the host gave it in Connect
+     * @return empty if this host need not authenticate
+     */
+    Optional<Authentication> begin(String hostNqn, String subsystemNqn);
+}
