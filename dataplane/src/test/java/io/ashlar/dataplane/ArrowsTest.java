@@ -65,7 +65,9 @@ final class ArrowsTest {
                             ROOT + "shard..",
                             ROOT + "server..",
                             ROOT + "net..",
+                            ROOT + "front..",
                             ROOT + "nbd..",
+                            ROOT + "nvme..",
                             ROOT + "store.log..",
                             ROOT + "store.file..");
 
@@ -79,7 +81,9 @@ final class ArrowsTest {
                     .resideInAnyPackage(
                             ROOT + "shard..",
                             ROOT + "net..",
+                            ROOT + "front..",
                             ROOT + "nbd..",
+                            ROOT + "nvme..",
                             ROOT + "store..",
                             "org.slf4j..",
                             "java.io..",
@@ -90,7 +94,7 @@ final class ArrowsTest {
     static final ArchRule A_FRONT_END_DEPENDS_ONLY_ON_VOLUMES =
             noClasses()
                     .that()
-                    .resideInAPackage(ROOT + "nbd..")
+                    .resideInAnyPackage(ROOT + "front..", ROOT + "nbd..", ROOT + "nvme..")
                     .should()
                     .dependOnClassesThat()
                     .resideInAnyPackage(
@@ -105,14 +109,20 @@ final class ArrowsTest {
                             "io.ashlar.metadata..");
 
     @ArchTest
-    static final ArchRule THE_NBD_PROTOCOL_KNOWS_NO_CONNECTION =
+    static final ArchRule NVME_AND_THE_SHARED_PARTS_DO_NOT_DEPEND_ON_NBD =
+            noClasses().that().resideInAnyPackage(ROOT + "front..", ROOT + "nvme..").should().dependOnClassesThat().resideInAPackage(ROOT + "nbd..");
+
+    @ArchTest
+    static final ArchRule THE_PROTOCOLS_KNOW_NO_CONNECTION =
             noClasses()
                     .that()
-                    .resideInAPackage(ROOT + "nbd.protocol..")
+                    .resideInAnyPackage(ROOT + "nbd.protocol..", ROOT + "nvme.protocol..")
                     .should()
                     .dependOnClassesThat()
                     .resideInAnyPackage(
                             ROOT + "nbd",
+ ROOT + "nvme",
+ ROOT + "front..",
                             ROOT + "loop..",
                             "io.netty.channel..",
                             "io.netty.handler..",
@@ -126,7 +136,7 @@ final class ArrowsTest {
                     .should()
                     .dependOnClassesThat()
                     .resideInAnyPackage(
-                            "io.netty..", ROOT + "net..", ROOT + "nbd..", ROOT + "shard..");
+                            "io.netty..", ROOT + "net..", ROOT + "front..", ROOT + "nbd..", ROOT + "nvme..", ROOT + "shard..");
 
     @ArchTest
     static final ArchRule FILES_ARE_FOR_THE_LOG =

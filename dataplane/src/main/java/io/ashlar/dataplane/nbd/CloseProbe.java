@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.nbd;
 
+import io.ashlar.dataplane.front.InputBuffer;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.TimeUnit;
 

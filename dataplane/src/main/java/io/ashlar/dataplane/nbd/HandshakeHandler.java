@@ -2,6 +2,9 @@ package io.ashlar.dataplane.nbd;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.SnapshotName;
+import io.ashlar.dataplane.front.InputBuffer;
+import io.ashlar.dataplane.front.LoopChange;
+import io.ashlar.dataplane.front.ServerClosing;
 import io.ashlar.dataplane.nbd.protocol.Access;
 import io.ashlar.dataplane.nbd.protocol.Handshake;
 import io.ashlar.dataplane.nbd.protocol.HandshakeEffect;
@@ -228,22 +231,8 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
         stopTimer();
         if (finished) {
             volume.loop().execute(volume::detach);
-        } else if (volume.loop().inEventLoop()) {
-            arrived(volume);
         } else {
-            channel.config().setAutoRead(false);
-            channel.deregister()
-                    .addListener(_ ->
-                            volume.loop()
-                                    .register(channel)
-                                    .addListener(moved -> {
-                                        if (moved.isSuccess()) {
-                                            arrived(volume);
-                                        } else {
-                                            volume.loop().execute(volume::detach);
-                                            var _ = channel.close();
-                                        }
-                                    }));
+            LoopChange.move(channel, volume.loop(), () -> arrived(volume), volume::detach);
         }
     }
 

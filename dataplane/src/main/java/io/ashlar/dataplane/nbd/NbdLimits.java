@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.nbd;
 
+import io.ashlar.dataplane.front.InFlightLimits;
 import io.ashlar.dataplane.nbd.protocol.ExportReply;
 import java.time.Duration;
 
@@ -73,6 +74,11 @@ public record NbdLimits(
         if (silence.compareTo(Duration.ofSeconds(1)) < 0) {
             throw new IllegalArgumentException("silence must be 1 s or more");
         }
+    }
+
+    /** Returns the limits on requests in flight, which apply to all front ends of a server. */
+    public InFlightLimits inFlight() {
+        return new InFlightLimits(requests, connectionBytes, serverBytes, ownBytes, spareBytes, stallTime);
     }
 
     /** Returns the limits for this process's heap size. */

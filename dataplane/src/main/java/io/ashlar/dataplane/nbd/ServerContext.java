@@ -1,5 +1,9 @@
 package io.ashlar.dataplane.nbd;
 
+import io.ashlar.common.metrics.Metrics;
+import io.ashlar.dataplane.front.ClientResources;
+import io.ashlar.dataplane.front.ConnectionMetrics;
+import io.ashlar.dataplane.front.HandshakeGate;
 import io.ashlar.dataplane.loop.Wakefulness;
 import io.ashlar.dataplane.volume.VolumeDirectory;
 import io.netty.channel.EventLoop;
@@ -15,10 +19,9 @@ record ServerContext(
         Optional<SslContext> tls,
         NbdLimits limits,
         NbdMetrics metrics,
+        ConnectionMetrics connections,
         HandshakeGate gate,
-        ByteBudget budget,
-        VolumeLoads loads,
-        Map<EventLoop, BytePool> pools,
+        ClientResources resources,
         Map<EventLoop, Wakefulness> watched) {
 
     static ServerContext of(
@@ -26,35 +29,15 @@ record ServerContext(
             AccessRules rules,
             Optional<SslContext> tls,
             NbdLimits limits,
-            NbdMetrics metrics,
-            VolumeLoads loads) {
-        HandshakeGate gate = new HandshakeGate(limits.handshakes(), metrics);
-        ByteBudget budget =
-                new ByteBudget(
-                        limits.serverBytes(),
-                        limits.ownBytes(),
-                        limits.spareBytes(),
-                        metrics.payloadBytes());
-        return new ServerContext(
-                directory,
-                rules,
-                tls,
-                limits,
-                metrics,
-                gate,
-                budget,
-                loads,
-                new ConcurrentHashMap<>(),
-                new ConcurrentHashMap<>());
+            Metrics metrics,
+            ClientResources resources) {
+        ConnectionMetrics connections = ConnectionMetrics.of(metrics.registry(), "nbd");
+        return new ServerContext(directory, rules, tls, limits, new NbdMetrics(metrics), connections,
+                new HandshakeGate(limits.handshakes(), connections), resources, new ConcurrentHashMap<>());
     }
 
     /** Returns the object that detects when an event loop was paused. Use it on that loop only. */
     Wakefulness wakefulness(EventLoop loop) {
         return watched.computeIfAbsent(loop, Wakefulness::new);
-    }
-
-    /** Returns the byte pool of a loop, for use on that loop only. */
-    BytePool pool(EventLoop loop) {
-        return pools.computeIfAbsent(loop, _ -> new BytePool(budget, loop));
     }
 }

@@ -1,5 +1,12 @@
 package io.ashlar.dataplane.nbd;
 
+import io.ashlar.dataplane.front.BytePool;
+import io.ashlar.dataplane.front.ClientMetrics;
+import io.ashlar.dataplane.front.FairShare;
+import io.ashlar.dataplane.front.InputBuffer;
+import io.ashlar.dataplane.front.Outbox;
+import io.ashlar.dataplane.front.StallDetector;
+import io.ashlar.dataplane.front.Window;
 import io.ashlar.dataplane.nbd.protocol.Command;
 import io.ashlar.dataplane.nbd.protocol.ContextStatus;
 import io.ashlar.dataplane.nbd.protocol.Dialect;
@@ -122,16 +129,9 @@ final class Transmission implements BytePool.Holder {
         drop("the client is stalled and holds buffer space that other clients need");
     }
 
-    /**
-     * Admits no more requests until {@link #wake}, because the volume has reached its rate limit.
-     */
-    void throttle() {
-        throttled = true;
-    }
-
-    /** Ends the throttling. The next {@link #pump} continues. */
-    void wake() {
-        throttled = false;
+    /** Stops or resumes admitting requests, because of the volume's rate limit. */
+    void throttle(boolean on) {
+        throttled = on;
     }
 
     /** Keeps reading, but executes nothing until {@link #resume}. */
@@ -197,14 +197,6 @@ final class Transmission implements BytePool.Holder {
         return !window.idle();
     }
 
-    /**
-     * Releases the window space of requests that never completed. Call it only after {@link
-     * #close}.
-     */
-    void forget() {
-        window.close();
-    }
-
     /** Called when the connection has closed. Later results are discarded. */
     void close() {
         closed = true;
@@ -256,7 +248,11 @@ final class Transmission implements BytePool.Holder {
     }
 
     private boolean mayBegin(RequestHeader request) {
-        return connection.present() && share.admits(request);
+        return connection.present() && share.admits(dataBytes(request));
+    }
+
+    private static long dataBytes(RequestHeader request) {
+        return request.is(Command.READ) || request.is(Command.WRITE) ? request.length() : 0;
     }
 
     private void begin(RequestHeader request) {
@@ -311,7 +307,7 @@ final class Transmission implements BytePool.Holder {
 
     /** Whether a request is a write, or would be deferred until earlier writes complete. */
     private boolean waitsForWrites(RequestHeader request) {
-        return request.is(Command.WRITE) || !deferred.isEmpty() || !share.admits(request);
+        return request.is(Command.WRITE) || !deferred.isEmpty() || !share.admits(dataBytes(request));
     }
 
     private void execute(RequestHeader read, byte[] payload) {
@@ -401,7 +397,7 @@ final class Transmission implements BytePool.Holder {
     private <T> InFlightRequest<T> exchange(
             RequestHeader request, long cost, InFlightRequest.Answer<T> answer) {
         long now = System.nanoTime();
-        share.begun(request, now);
+        share.begun(dataBytes(request), now);
         return new InFlightRequest<>(this, request, cost, now, answer);
     }
 
@@ -411,10 +407,9 @@ final class Transmission implements BytePool.Holder {
             return;
         }
         long now = System.nanoTime();
-        share.ended(exchange.request(), exchange.startNanos(), now);
+        share.ended(dataBytes(exchange.request()), exchange.startNanos(), now);
         long nanos = now - exchange.startNanos();
-        metrics.done(exchange.request(), nanos);
-        clients.done(exchange.request(), nanos);
+        metrics.done(exchange.request(), nanos, clients);
         exchange.answer().send(this, exchange, result);
     }
 
@@ -423,9 +418,8 @@ final class Transmission implements BytePool.Holder {
             window.give(exchange.cost());
             return;
         }
-        share.ended(exchange.request(), exchange.startNanos(), System.nanoTime());
-        metrics.failed();
-        clients.failed();
+        share.ended(dataBytes(exchange.request()), exchange.startNanos(), System.nanoTime());
+        metrics.failed(clients);
         send(replies.failure(exchange.request(), error, message), exchange.cost());
     }
 

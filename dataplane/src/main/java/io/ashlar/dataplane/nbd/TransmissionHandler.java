@@ -1,6 +1,11 @@
 package io.ashlar.dataplane.nbd;
 
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.front.ConnectionFlow;
+import io.ashlar.dataplane.front.ConnectionMetrics;
+import io.ashlar.dataplane.front.InputBuffer;
+import io.ashlar.dataplane.front.ServerClosing;
+import io.ashlar.dataplane.front.Window;
 import io.ashlar.dataplane.loop.Wakefulness;
 import io.ashlar.dataplane.nbd.protocol.Session;
 import io.ashlar.dataplane.volume.AttachedVolume;
@@ -21,32 +26,22 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Connects a {@link Transmission} to its channel, and detects clients that have disconnected. Runs
- * on the volume's loop. Replies that become ready while Netty is reading from the socket are
- * flushed together when that read ends. Other replies are flushed at the end of the loop iteration.
+ * on the volume's loop.
  */
-final class TransmissionHandler extends ChannelInboundHandlerAdapter implements ClientConnection {
+final class TransmissionHandler extends ChannelInboundHandlerAdapter implements ClientConnection, ConnectionFlow.Requests {
 
     private static final Logger LOG = LoggerFactory.getLogger(TransmissionHandler.class);
-
-    /**
-     * How long the unfinished requests of a disconnected client keep their part of the byte budget.
-     * This is longer than any takeover.
-     */
-    private static final Duration ORPHAN_TIMEOUT = Duration.ofSeconds(30);
 
     private final Channel channel;
     private final AttachedVolume volume;
     private final InputBuffer input;
+    private final ConnectionFlow flow;
     private final Window window;
-    private final Outbox outbox;
     private final Transmission transmission;
     private final AccessRules.Client client;
     private final AccessRules rules;
     private final Session session;
-    private final NbdMetrics metrics;
-    private final ClientMetrics clients;
-    private final BytePool pool;
-    private final long stallNanos;
+    private final ConnectionMetrics metrics;
     private final ClientSocket socket;
     private final CloseProbe probe;
     private final Duration checkInterval;
@@ -60,11 +55,6 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
 
     private boolean inputClosed;
     private boolean detached;
-    private boolean inRead;
-    private boolean flushScheduled;
-    private boolean pumpScheduled;
-    private boolean stallScheduled;
-    private long throttles;
 
     TransmissionHandler(
             Channel channel,
@@ -79,25 +69,16 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
         this.client = client;
         this.rules = service.rules();
         this.session = session;
-        this.metrics = service.metrics();
-        this.clients = metrics.clients(volume.info().name(), volume.loop());
+        this.metrics = service.connections();
         NbdLimits limits = service.limits();
-        this.pool = service.pool(volume.loop());
-        this.stallNanos = limits.stallTime().toNanos();
         this.socket = new ClientSocket(channel, limits.silence());
         this.probe = new CloseProbe(volume.loop(), socket, this::beginReply, this::probed);
         this.checkInterval = ClientSocket.interval(limits.silence());
         this.wakefulness = service.wakefulness(volume.loop());
-        this.window = new Window(limits.requests(), limits.connectionBytes(), pool, this::pumpSoon);
-        this.outbox = new Outbox(channel, window, this::drain);
-        FairShare share =
-                new FairShare(
-                        service.loads().enter(volume.info().name(), volume.loop()),
-                        this::pumpSoon,
-                        this::schedule);
+        this.flow = new ConnectionFlow(channel, volume.info().name(), client.address(), service.resources(), this);
+        this.window = flow.window();
         this.transmission =
-                new Transmission(
-                        session, volume, input, window, share, outbox, this, metrics, clients);
+                new Transmission(session, volume, input, window, flow.share(), flow.outbox(), this, service.metrics(), flow.metrics());
     }
 
     boolean serves(VolumeId id) {
@@ -117,12 +98,11 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
      * @param all whether the client has closed its side after that input
      */
     void start(boolean all) {
-        clients.attached(client.address());
         volume.onLost(() -> drop("volume '" + volume.info().name() + "' is served elsewhere"));
         volume.onRollCall(this::leaveIfClosed);
         volume.onWritesWait(window::suspend);
         volume.onResend(this::resendIfPresent);
-        volume.onRest(this::throttle);
+        volume.onRest(flow::throttle);
         wakefulness.onWaking(onWaking);
         socketCheck =
                 Optional.of(
@@ -137,24 +117,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
         if (all) {
             inputClosed();
         }
-        pump();
-    }
-
-    /** Throttles the connection. The timer of an earlier throttle then has no effect. */
-    private void throttle(long nanos) {
-        long begun = ++throttles;
-        transmission.throttle();
-        var _ =
-                channel.eventLoop()
-                        .schedule(
-                                () -> {
-                                    if (begun == throttles) {
-                                        transmission.wake();
-                                        pump();
-                                    }
-                                },
-                                nanos,
-                                TimeUnit.NANOSECONDS);
+        flow.pump();
     }
 
     private void disconnectIfAffected(DisconnectRequest request) {
@@ -196,7 +159,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
     private void resendIfPresent(Runnable step) {
         resend = Optional.of(step);
         if (!window.resume()) {
-            watchForStalls();
+            flow.watchForStalls();
         } else if (present()) {
             resend = Optional.empty();
             step.run();
@@ -205,7 +168,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
 
     private void beginReply() {
         transmission.beginReply();
-        drain();
+        flow.drain();
     }
 
     private void probed() {
@@ -215,7 +178,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
             abort("the client disconnected with requests in flight");
         } else {
             resend.ifPresent(this::resendIfPresent);
-            pump();
+            flow.pump();
         }
     }
 
@@ -271,7 +234,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
     /** Resets the connection, and executes none of the client's remaining requests. */
     private void abort(String why) {
         LOG.info("{} is closed: {}", channel, why);
-        metrics.dropped();
+        metrics.dropped().mark();
         detach();
         socket.reset();
     }
@@ -284,16 +247,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
             socketCheck.ifPresent(task -> task.cancel(false));
             transmission.close();
             volume.detach();
-            clients.detached(client.address());
-            metrics.left(volume.info().name(), volume.loop());
-            if (transmission.busy()) {
-                var _ =
-                        channel.eventLoop()
-                                .schedule(
-                                        transmission::forget,
-                                        ORPHAN_TIMEOUT.toNanos(),
-                                        TimeUnit.NANOSECONDS);
-            }
+            flow.close();
         }
     }
 
@@ -305,20 +259,18 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
             bytes.release();
             return;
         }
-        inRead = true;
         input.add(bytes);
-        pumpAwake();
+        flow.received();
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        inRead = false;
-        drain();
+        flow.readComplete();
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
-        drain();
+        flow.drain();
     }
 
     @Override
@@ -353,20 +305,12 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
 
     @Override
     public void reading(boolean wanted) {
-        if (channel.config().isAutoRead() != wanted) {
-            channel.config().setAutoRead(wanted);
-        }
-        if (!wanted) {
-            watchForStalls();
-        }
+        flow.reading(wanted);
     }
 
     @Override
     public void flushSoon() {
-        if (!inRead && !flushScheduled) {
-            flushScheduled = true;
-            channel.eventLoop().execute(this::flushNow);
-        }
+        flow.flushSoon();
     }
 
     @Override
@@ -377,51 +321,23 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
     @Override
     public void drop(String reason) {
         LOG.info("{} is closed: {}", channel, reason);
-        metrics.dropped();
+        metrics.dropped().mark();
         detach();
         var _ = channel.close();
     }
 
-    /** Checks periodically for stalled connections while this one waits for buffer space. */
-    private void watchForStalls() {
-        if (!stallScheduled && waitsForSpace()) {
-            stallScheduled = true;
-            var _ =
-                    channel.eventLoop()
-                            .schedule(this::dropStalled, stallNanos / 4, TimeUnit.NANOSECONDS);
-        }
-    }
-
-    private boolean waitsForSpace() {
+    @Override
+    public boolean waitsForSpace() {
         return transmission.parked() || (window.resuming() && !detached);
     }
 
-    private void dropStalled() {
-        stallScheduled = false;
-        if (waitsForSpace()) {
-            pool.dropStalled(System.nanoTime(), stallNanos);
-            watchForStalls();
-        }
+    @Override
+    public void throttle(boolean on) {
+        transmission.throttle(on);
     }
 
-    private void schedule(Runnable task, long delayNanos) {
-        var _ = channel.eventLoop().schedule(task, delayNanos, TimeUnit.NANOSECONDS);
-    }
-
-    private void pumpSoon() {
-        if (!pumpScheduled) {
-            pumpScheduled = true;
-            channel.eventLoop().execute(this::pump);
-        }
-    }
-
-    private void pump() {
-        pumpScheduled = false;
-        pumpAwake();
-        drain();
-    }
-
-    private void pumpAwake() {
+    @Override
+    public void pump() {
         if (wakefulness.slept()) {
             wake();
         }
@@ -431,13 +347,8 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
         }
     }
 
-    private void flushNow() {
-        flushScheduled = false;
-        drain();
-    }
-
-    private void drain() {
-        outbox.drain();
+    @Override
+    public void drained() {
         transmission.drained();
     }
 }

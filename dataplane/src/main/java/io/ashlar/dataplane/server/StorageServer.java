@@ -6,6 +6,8 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.metrics.Metrics;
+import io.ashlar.dataplane.front.ClientResources;
+import io.ashlar.dataplane.front.VolumeLoads;
 import io.ashlar.dataplane.lease.CopyShare;
 import io.ashlar.dataplane.lease.Local;
 import io.ashlar.dataplane.loop.Transport;
@@ -155,6 +157,9 @@ public final class StorageServer implements AutoCloseable {
                                 new IncomingLinks(self, placements, shards)));
         addresses.onUpdate(count -> peers.expectServers(Math.max(0, count - 1)));
         peerAddress = config.peerAt(peers.address().port());
+        NbdLimits limits = NbdLimits.standard();
+        ClientResources clients =
+                new ClientResources(limits.inFlight(), VolumeLoads.standard(hosted.activity()), metrics);
         NbdServer nbd =
                 closing(
                         new NbdServer(
@@ -162,9 +167,9 @@ public final class StorageServer implements AutoCloseable {
                                 new VolumeCatalog(client, placements),
                                 config.security().access(),
                                 config.security().tls().map(TlsContexts::clients),
-                                NbdLimits.standard(),
+                                limits,
                                 metrics,
-                                hosted.activity()));
+                                clients));
         nbd.start(listeners());
         int port = ((InetSocketAddress) nbd.addresses().getFirst()).getPort();
         nbdAddress = config.nbdAt(port);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.dataplane.Await;
+import io.ashlar.dataplane.front.VolumeLoads;
 import io.ashlar.dataplane.nbd.protocol.Dialect;
 import io.ashlar.dataplane.volume.VolumeActivity;
 import java.nio.file.Path;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.ashlar.dataplane.Await;
+import io.ashlar.dataplane.front.MemoryVolume;
 import io.ashlar.dataplane.nbd.protocol.Command;
 import io.ashlar.dataplane.nbd.protocol.Dialect;
 import io.ashlar.dataplane.nbd.protocol.Dialogue;

@@ -73,6 +73,13 @@ class LimitsTest {
     }
 
     @Test
+    void payloadsTakeAnEighthOfTheHeapWhateverTheLoops() {
+        NbdLimits limits = NbdLimits.fitting(256L << 20);
+        assertEquals(32L << 20, limits.serverBytes());
+        assertTrue(limits.connections() * limits.ownBytes() <= 64L << 20);
+    }
+
+    @Test
     void leavesRequestsBeyondTheWindowInTheSocket() throws Exception {
         try (TestServer server = TestServer.limited(scratch, requests(4))) {
             MemoryDirectory.Entry volume = server.directory.add("vol", MIB);

@@ -1,6 +1,8 @@
 package io.ashlar.dataplane.nbd;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.dataplane.front.MemoryDisk;
+import io.ashlar.dataplane.front.MemoryVolume;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.ExportInfo;
 import io.ashlar.dataplane.volume.Reply;

@@ -2,6 +2,8 @@ package io.ashlar.dataplane.nbd;
 
 import com.codahale.metrics.MetricRegistry;
 import io.ashlar.common.metrics.Metrics;
+import io.ashlar.dataplane.front.ClientResources;
+import io.ashlar.dataplane.front.VolumeLoads;
 import io.ashlar.dataplane.loop.Transport;
 import io.ashlar.dataplane.nbd.protocol.TlsMode;
 import io.ashlar.dataplane.volume.VolumeActivity;
@@ -45,8 +47,7 @@ final class TestServer implements AutoCloseable {
         server =
                 new NbdServer(
                         loops,
-                        ServerContext.of(
-                                directory, rules, context, limits, new NbdMetrics(all), loads));
+directory, rules, context, limits, all, new ClientResources(limits.inFlight(), loads, all));
         server.start(
                 List.of(
                         new NbdListener(

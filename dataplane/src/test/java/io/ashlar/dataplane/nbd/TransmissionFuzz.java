@@ -2,6 +2,16 @@ package io.ashlar.dataplane.nbd;
 
 import com.codahale.metrics.Counter;
 import io.ashlar.common.metrics.Metrics;
+import io.ashlar.dataplane.front.ByteBudget;
+import io.ashlar.dataplane.front.BytePool;
+import io.ashlar.dataplane.front.ClientMetrics;
+import io.ashlar.dataplane.front.FairShare;
+import io.ashlar.dataplane.front.InputBuffer;
+import io.ashlar.dataplane.front.MemoryDisk;
+import io.ashlar.dataplane.front.MemoryVolume;
+import io.ashlar.dataplane.front.Outbox;
+import io.ashlar.dataplane.front.VolumeLoads;
+import io.ashlar.dataplane.front.Window;
 import io.ashlar.dataplane.fuzz.Coverage;
 import io.ashlar.dataplane.fuzz.FuzzTarget;
 import io.ashlar.dataplane.nbd.protocol.Access;

@@ -1,4 +1,4 @@
-package io.ashlar.dataplane.nbd;
+package io.ashlar.dataplane.front;
 
 import com.codahale.metrics.Reservoir;
 import com.codahale.metrics.Snapshot;

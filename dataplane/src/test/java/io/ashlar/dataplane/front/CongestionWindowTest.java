@@ -1,15 +1,15 @@
-package io.ashlar.dataplane.nbd;
+package io.ashlar.dataplane.front;
 
-import static io.ashlar.dataplane.nbd.QueueModel.MICRO;
-import static io.ashlar.dataplane.nbd.QueueModel.MILLI;
-import static io.ashlar.dataplane.nbd.QueueModel.SECOND;
+import static io.ashlar.dataplane.front.QueueModel.MICRO;
+import static io.ashlar.dataplane.front.QueueModel.MILLI;
+import static io.ashlar.dataplane.front.QueueModel.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.dataplane.nbd.QueueModel.Client;
-import io.ashlar.dataplane.nbd.QueueModel.Path;
-import io.ashlar.dataplane.nbd.QueueModel.Workload;
+import io.ashlar.dataplane.front.QueueModel.Client;
+import io.ashlar.dataplane.front.QueueModel.Path;
+import io.ashlar.dataplane.front.QueueModel.Workload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

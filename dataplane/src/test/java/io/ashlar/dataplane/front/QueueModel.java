@@ -1,6 +1,5 @@
-package io.ashlar.dataplane.nbd;
+package io.ashlar.dataplane.front;
 
-import io.ashlar.dataplane.nbd.protocol.RequestHeader;
 import io.ashlar.dataplane.volume.VolumeActivity;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -96,7 +95,7 @@ final class QueueModel {
 
         private final Workload workload;
         private final FairShare share;
-        private final ArrayDeque<RequestHeader> deferred = new ArrayDeque<>();
+        private final ArrayDeque<Integer> deferred = new ArrayDeque<>();
         private long intervalNanos;
         private long burstNanos = 1;
         private long completedAt;
@@ -143,7 +142,7 @@ final class QueueModel {
         }
 
         private void receive() {
-            deferred.add(new RequestHeader(0, 1, 0, 0, workload.bytes().applyAsInt(random)));
+            deferred.add(workload.bytes().applyAsInt(random));
             pump();
         }
 
@@ -153,18 +152,18 @@ final class QueueModel {
             }
         }
 
-        private void submit(RequestHeader request) {
+        private void submit(int length) {
             long start = now;
-            share.begun(request, start);
-            long service = path.requestNanos() + (long) (request.length() / path.bytesPerNano());
+            share.begun(length, start);
+            long service = path.requestNanos() + (long) (length / path.bytesPerNano());
             queueFreeAt = Math.max(queueFreeAt, now) + service;
             after(
                     queueFreeAt - now + path.delayNanos().applyAsLong(random),
                     () -> {
-                        bytes += request.length();
+                        bytes += length;
                         requests++;
                         completedAt = now;
-                        share.ended(request, start, now);
+                        share.ended(length, start, now);
                         issue();
                     });
         }

@@ -1,8 +1,6 @@
-package io.ashlar.dataplane.nbd;
+package io.ashlar.dataplane.front;
 
 import io.ashlar.common.metrics.Latency;
-import io.ashlar.dataplane.nbd.protocol.Command;
-import io.ashlar.dataplane.nbd.protocol.RequestHeader;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.HashMap;
@@ -17,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * detach. Only the volume's loop updates the counters, so an update needs no atomic
  * read-modify-write. Any thread may read them.
  */
-final class ClientMetrics {
+public final class ClientMetrics {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientMetrics.class);
 
@@ -32,7 +30,8 @@ final class ClientMetrics {
     private final AtomicInteger connections = new AtomicInteger();
     private final Map<String, Integer> hosts = new HashMap<>();
 
-    ClientMetrics(String volume) {
+    /** Creates the metrics of a volume without clients. */
+    public ClientMetrics(String volume) {
         this.volume = volume;
     }
 
@@ -67,19 +66,19 @@ final class ClientMetrics {
     }
 
     /** Records a successful request. */
-    void done(RequestHeader request, long nanos) {
-        switch (Command.of(request.type())) {
+    void done(Operation operation, long bytes, long nanos) {
+        switch (operation) {
             case READ -> {
                 reads.took(nanos);
-                add(readBytes, request.length());
+                add(readBytes, bytes);
             }
             case WRITE -> {
                 writes.took(nanos);
-                add(writeBytes, request.length());
+                add(writeBytes, bytes);
             }
             case FLUSH -> flushes.took(nanos);
-            case TRIM, WRITE_ZEROES -> zeroes.took(nanos);
-            case CACHE, BLOCK_STATUS, DISC -> {}
+            case ZERO -> zeroes.took(nanos);
+            case OTHER -> {}
         }
     }
 
@@ -89,21 +88,6 @@ final class ClientMetrics {
 
     private static void add(AtomicLong sum, long more) {
         sum.setOpaque(sum.getPlain() + more);
-    }
-
-    /** Returns the current values. Thread-safe. */
-    ClientTotals totals() {
-        Latency.Counted read = reads.counted();
-        Latency.Counted written = writes.counted();
-        Latency.Counted flushed = flushes.counted();
-        Latency.Counted zeroed = zeroes.counted();
-        return new ClientTotals(
-                read.count(),
-                written.count() + zeroed.count(),
-                flushed.count(),
-                readBytes.getOpaque(),
-                writeBytes.getOpaque(),
-                read.seconds() + written.seconds() + flushed.seconds() + zeroed.seconds());
     }
 
     /** Returns the current values. Thread-safe. */

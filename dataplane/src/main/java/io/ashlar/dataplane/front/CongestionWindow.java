@@ -1,4 +1,4 @@
-package io.ashlar.dataplane.nbd;
+package io.ashlar.dataplane.front;
 
 /**
  * Computes how many bytes a volume may have in flight without building long queues at links and

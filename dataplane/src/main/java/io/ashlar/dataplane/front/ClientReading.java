@@ -1,10 +1,10 @@
-package io.ashlar.dataplane.nbd;
+package io.ashlar.dataplane.front;
 
 import io.ashlar.common.metrics.Latency;
 import io.ashlar.common.metrics.Meaning;
 
 /** The metrics of the clients that use one volume through this server. */
-record ClientReading(
+public record ClientReading(
         @Meaning("Connections that have the volume open.") int connections,
         @Meaning("Bytes that clients read.") long readBytes,
         @Meaning("Bytes that clients wrote.") long writeBytes,

@@ -1,4 +1,4 @@
-package io.ashlar.dataplane.nbd;
+package io.ashlar.dataplane.front;
 
 import io.ashlar.dataplane.volume.VolumeActivity;
 import java.time.Duration;
@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 
 /** Holds the {@link Load} of each volume that has clients on this server. Thread-safe. */
-final class VolumeLoads {
+public final class VolumeLoads {
 
     private static final Duration HANG_TIME = Duration.ofMillis(100);
 
@@ -22,17 +22,17 @@ final class VolumeLoads {
     private final Duration hangTime;
 
     /** Creates an empty set in which requests count as hung after {@code hangTime}. */
-    VolumeLoads(VolumeActivity activity, Duration hangTime) {
+    public VolumeLoads(VolumeActivity activity, Duration hangTime) {
         this.activity = activity;
         this.hangTime = hangTime;
     }
 
-    static VolumeLoads standard(VolumeActivity activity) {
+    public static VolumeLoads standard(VolumeActivity activity) {
         return new VolumeLoads(activity, HANG_TIME);
     }
 
     /** Registers a connection, which must call {@link Load#leave} when it closes. */
-    synchronized Load enter(String name, Executor loop) {
+    public synchronized Load enter(String name, Executor loop) {
         Load load = loads.computeIfAbsent(new Key(name, loop), Load::new);
         load.connections++;
         return load;
@@ -48,7 +48,7 @@ final class VolumeLoads {
      * The bytes in flight on all connections of one volume, and the {@link CongestionWindow} that
      * limits them while another volume is busy. Confined to the volume's loop.
      */
-    final class Load {
+    public final class Load {
 
         private final Key key;
         private final VolumeActivity.Reporter reporter = activity.reporter();

@@ -1,4 +1,4 @@
-package io.ashlar.dataplane.nbd;
+package io.ashlar.dataplane.front;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -16,7 +16,7 @@ import java.util.ArrayDeque;
  * socket has accepted its reply, so memory use stays bounded however slowly the client reads.
  * Confined to the channel's loop.
  */
-final class Outbox {
+public final class Outbox {
 
     private static final int PIECE_BYTES = 256 << 10;
 
@@ -48,19 +48,19 @@ final class Outbox {
      * Creates a queue. {@code sent} runs when replies that had to wait for the socket have been
      * sent.
      */
-    Outbox(Channel channel, Window window, Runnable sent) {
+    public Outbox(Channel channel, Window window, Runnable sent) {
         this.channel = channel;
         this.window = window;
         this.sent = sent;
     }
 
     /** Returns whether queued replies are making no progress; see {@link StallDetector}. */
-    boolean stalled(long nowNanos, long stallNanos) {
+    public boolean stalled(long nowNanos, long stallNanos) {
         return outgoing.stalled(held > 0, nowNanos, stallNanos);
     }
 
     /** Appends a part of a reply. */
-    void add(byte[] bytes, int from, int to) {
+    public void add(byte[] bytes, int from, int to) {
         append(new Part(bytes, from + ahead, to, NO_COST));
         ahead = 0;
     }
@@ -69,7 +69,7 @@ final class Outbox {
      * Appends the last part of a reply. {@code cost} is the number of bytes that its request
      * reserved in the window.
      */
-    void addLast(byte[] bytes, int from, int to, long cost) {
+    public void addLast(byte[] bytes, int from, int to, long cost) {
         held += cost;
         append(new Part(bytes, from + ahead, to, cost));
         ahead = 0;
@@ -79,7 +79,7 @@ final class Outbox {
      * Queues one byte as a close probe, if nothing else is queued. The byte is the next one of
      * {@code magic}, with which every reply starts, so it can be sent before the reply is known.
      */
-    void addAhead(byte[] magic) {
+    public void addAhead(byte[] magic) {
         if (parts.isEmpty() && ahead < magic.length) {
             append(new Part(magic, ahead, ahead + 1, NO_COST));
             ahead++;
@@ -92,12 +92,12 @@ final class Outbox {
     }
 
     /** Returns whether all replies were passed to the channel. */
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return parts.isEmpty();
     }
 
     /** Writes while the channel is writable, and flushes it. */
-    void drain() {
+    public void drain() {
         boolean wrote = false;
         while (!parts.isEmpty() && channel.isWritable()) {
             var _ = channel.write(nextPiece(), channel.voidPromise());
@@ -136,7 +136,7 @@ final class Outbox {
     }
 
     /** Discards the queued replies after the channel has closed. */
-    void clear() {
+    public void clear() {
         while (!parts.isEmpty()) {
             long cost = parts.removeFirst().cost;
             if (cost != NO_COST) {

@@ -1,12 +1,11 @@
-package io.ashlar.dataplane.nbd;
+package io.ashlar.dataplane.front;
 
-import static io.ashlar.dataplane.nbd.QueueModel.MILLI;
-import static io.ashlar.dataplane.nbd.QueueModel.SECOND;
+import static io.ashlar.dataplane.front.QueueModel.MILLI;
+import static io.ashlar.dataplane.front.QueueModel.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.dataplane.nbd.protocol.RequestHeader;
 import io.ashlar.dataplane.volume.VolumeActivity;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -18,10 +17,10 @@ final class FairShareTest {
     private static final Executor LOOP = Runnable::run;
 
     /** Four of these fill the initial window. */
-    private static final RequestHeader WRITE = new RequestHeader(0, 1, 0, 0, 32 << 10);
+    private static final long WRITE = 32 << 10;
 
-    private static final RequestHeader SHORT_READ = new RequestHeader(0, 0, 0, 0, 512);
-    private static final RequestHeader FLUSH = new RequestHeader(0, 3, 0, 0, 0);
+    private static final long SHORT_READ = 512;
+    private static final long FLUSH = 0;
     private static final int ALL = 100;
 
     private final VolumeActivity activity = new VolumeActivity();
@@ -34,7 +33,7 @@ final class FairShareTest {
                 loads.enter(volume, LOOP), () -> woken++, (task, _) -> timers.add(task));
     }
 
-    private static int admitted(FairShare share, RequestHeader request, long now) {
+    private static int admitted(FairShare share, long request, long now) {
         int count = 0;
         for (; count < ALL && share.admits(request); count++) {
             share.begun(request, now);

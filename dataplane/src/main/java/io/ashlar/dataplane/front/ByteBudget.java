@@ -1,4 +1,4 @@
-package io.ashlar.dataplane.nbd;
+package io.ashlar.dataplane.front;
 
 import com.codahale.metrics.Counter;
 import java.util.List;
@@ -7,7 +7,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the payload bytes that all NBD clients of a server hold in memory together. The limit is
+ * Limits the payload bytes that all clients of a server hold in memory together. The limit is
  * server-wide because all event loops share one heap. Each loop's {@link BytePool} takes bytes from
  * this budget, and waits in FIFO order when too few are free. Thread-safe and lock-free.
  *
@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Writes to a volume with too few copies wait without a time limit. Their bytes therefore move
  * to a separate waiting share of twice the capacity.
  */
-final class ByteBudget {
+public final class ByteBudget {
 
     private final long capacity;
     private final long ownBytes;
@@ -44,7 +44,7 @@ final class ByteBudget {
      * @param spareBytes the size of the spare share, in addition to the capacity
      * @param held the metric that counts all held bytes
      */
-    ByteBudget(long capacity, long ownBytes, long spareBytes, Counter held) {
+    public ByteBudget(long capacity, long ownBytes, long spareBytes, Counter held) {
         this.capacity = capacity;
         this.ownBytes = ownBytes;
         this.spareBytes = spareBytes;
@@ -120,7 +120,7 @@ final class ByteBudget {
      * Takes bytes from the waiting share for a new request. It may use only the first half, so that
      * the rest remains for connections whose writes start to wait later.
      */
-    boolean takeWaitingForNew(long bytes) {
+    public boolean takeWaitingForNew(long bytes) {
         return takeWaiting(bytes, capacity);
     }
 
@@ -134,7 +134,7 @@ final class ByteBudget {
     }
 
     /** Releases bytes back to the waiting share. */
-    void giveWaiting(long bytes) {
+    public void giveWaiting(long bytes) {
         waitingUsed.addAndGet(-bytes);
         count(-bytes);
     }

@@ -1,7 +1,7 @@
-package io.ashlar.dataplane.nbd;
+package io.ashlar.dataplane.front;
 
 /** The event that every connection receives when the server shuts down. */
-enum ServerClosing {
+public enum ServerClosing {
     /** Finish the requests in flight, and start no more. */
     NOW
 }

@@ -1,4 +1,4 @@
-package io.ashlar.dataplane.nbd;
+package io.ashlar.dataplane.front;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -131,13 +131,6 @@ class ByteBudgetTest {
         modest.give(20);
         assertEquals(List.of("next"), woken);
         assertTrue(next.take(20));
-    }
-
-    @Test
-    void payloadsTakeAnEighthOfTheHeapWhateverTheLoops() {
-        NbdLimits limits = NbdLimits.fitting(256L << 20);
-        assertEquals(32L << 20, limits.serverBytes());
-        assertTrue(limits.connections() * limits.ownBytes() <= 64L << 20);
     }
 
     @Test

@@ -1,4 +1,4 @@
-package io.ashlar.dataplane.nbd;
+package io.ashlar.dataplane.front;
 
 /**
  * Limits the requests and payload bytes in flight on one connection. A request counts as in flight
@@ -8,7 +8,7 @@ package io.ashlar.dataplane.nbd;
  * <p>While the connection's writes wait for copies, the window is suspended: its bytes count
  * against the budget's waiting share, so that other connections can use the budget.
  */
-final class Window {
+public final class Window {
 
     private enum State {
         ACTIVE,
@@ -39,7 +39,7 @@ final class Window {
      * Creates a window. {@code wake} runs, possibly spuriously, when a refused request may be
      * retried.
      */
-    Window(int maxRequests, long maxBytes, BytePool pool, Runnable wake) {
+    public Window(int maxRequests, long maxBytes, BytePool pool, Runnable wake) {
         this.maxRequests = maxRequests;
         this.maxBytes = maxBytes;
         this.pool = pool;
@@ -47,7 +47,7 @@ final class Window {
     }
 
     /** Reserves space for one request. If there is none, the connection is woken later. */
-    boolean take(long cost) {
+    public boolean take(long cost) {
         return take(cost, false);
     }
 
@@ -57,7 +57,7 @@ final class Window {
      * @param willWait whether the window is suspended, and the request cannot complete before it
      *     resumes
      */
-    boolean take(long cost, boolean willWait) {
+    public boolean take(long cost, boolean willWait) {
         boolean fits =
                 state != State.RESUMING
                         && requests < maxRequests
@@ -89,7 +89,7 @@ final class Window {
      * Moves the bytes in flight to the waiting share. They stay in the budget if that share is
      * full.
      */
-    void suspend() {
+    public void suspend() {
         if (state == State.RESUMING || closed) {
             return;
         }
@@ -104,7 +104,7 @@ final class Window {
     }
 
     /** Repeats a {@link #suspend} that found the waiting share full. Call it periodically. */
-    void retrySuspend() {
+    public void retrySuspend() {
         if (suspended() && shareWasFull) {
             suspend();
         }
@@ -120,7 +120,7 @@ final class Window {
      * Moves the bytes back to the budget, which limits what the server sends to the mirrors. If
      * they are not free, the window admits no request, and is woken when the call may be repeated.
      */
-    boolean resume() {
+    public boolean resume() {
         if (state == State.ACTIVE) {
             return true;
         }
@@ -135,21 +135,21 @@ final class Window {
         return true;
     }
 
-    boolean suspended() {
+    public boolean suspended() {
         return state == State.SUSPENDED;
     }
 
-    boolean resuming() {
+    public boolean resuming() {
         return state == State.RESUMING;
     }
 
     /** Releases the space of one request. */
-    void give(long cost) {
+    public void give(long cost) {
         give(1, cost);
     }
 
     /** Releases the space of several requests. */
-    void give(int count, long cost) {
+    public void give(int count, long cost) {
         if (closed) {
             return;
         }
@@ -190,17 +190,17 @@ final class Window {
     }
 
     /** Returns the pool that supplies its bytes. */
-    BytePool pool() {
+    public BytePool pool() {
         return pool;
     }
 
     /** Returns whether no request is in flight. */
-    boolean idle() {
+    public boolean idle() {
         return requests == 0;
     }
 
     /** Stops waiting for space for a refused request. */
-    void leave() {
+    public void leave() {
         refused = false;
         pool.forget(this);
     }

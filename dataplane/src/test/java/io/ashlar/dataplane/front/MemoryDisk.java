@@ -1,4 +1,4 @@
-package io.ashlar.dataplane.nbd;
+package io.ashlar.dataplane.front;
 
 import io.ashlar.common.block.Blocks;
 import io.ashlar.dataplane.volume.Allocation;
@@ -9,26 +9,26 @@ import java.util.List;
 import java.util.Map;
 
 /** The bytes of a volume in a test: sparse, in blocks; a block of no bytes is an allocated zero. */
-final class MemoryDisk {
+public final class MemoryDisk {
 
     private static final byte[] ZERO = {};
 
     private final Map<Long, byte[]> blocks = new HashMap<>();
     private volatile long sizeBytes;
 
-    MemoryDisk(long sizeBytes) {
+    public MemoryDisk(long sizeBytes) {
         this.sizeBytes = sizeBytes;
     }
 
-    long sizeBytes() {
+    public long sizeBytes() {
         return sizeBytes;
     }
 
-    void resize(long bytes) {
+    public void resize(long bytes) {
         sizeBytes = bytes;
     }
 
-    synchronized byte[] read(long offset, int length) {
+    public synchronized byte[] read(long offset, int length) {
         byte[] result = new byte[length];
         for (int at = 0; at < length; ) {
             int within = (int) ((offset + at) & (Blocks.SIZE - 1));
@@ -42,7 +42,7 @@ final class MemoryDisk {
         return result;
     }
 
-    synchronized void write(long offset, byte[] data) {
+    public synchronized void write(long offset, byte[] data) {
         for (int at = 0; at < data.length; ) {
             int within = (int) ((offset + at) & (Blocks.SIZE - 1));
             int count = Math.min(Blocks.SIZE - within, data.length - at);
@@ -61,7 +61,7 @@ final class MemoryDisk {
         return block;
     }
 
-    synchronized void zero(long offset, long length, boolean trim) {
+    public synchronized void zero(long offset, long length, boolean trim) {
         long first = Blocks.covering(offset);
         long end = (offset + length) >>> Blocks.SHIFT;
         if (first >= end) {
@@ -85,7 +85,7 @@ final class MemoryDisk {
         }
     }
 
-    synchronized List<Allocation> allocation(long offset, long length) {
+    public synchronized List<Allocation> allocation(long offset, long length) {
         List<Allocation> runs = new ArrayList<>();
         long runStart = offset;
         for (long at = offset; at < offset + length; ) {

@@ -1,7 +1,4 @@
-package io.ashlar.dataplane.nbd;
-
-import io.ashlar.dataplane.nbd.protocol.Command;
-import io.ashlar.dataplane.nbd.protocol.RequestHeader;
+package io.ashlar.dataplane.front;
 
 /**
  * Keeps one volume from filling the link and device queues that it shares with other volumes. While
@@ -12,11 +9,13 @@ import io.ashlar.dataplane.nbd.protocol.RequestHeader;
  * one request in flight, so it never has to wait for another connection's requests to complete. If
  * all its requests hang, they no longer count towards the window, so that the client can still use
  * other extents.
+ *
+ * <p>A request is described by {@code dataBytes}: the length of a read or write, and otherwise 0.
  */
-final class FairShare {
+public final class FairShare {
 
     /** Runs a task later, on the connection's loop. */
-    interface Timer {
+    public interface Timer {
         void schedule(Runnable task, long delayNanos);
     }
 
@@ -44,15 +43,15 @@ final class FairShare {
      * Creates a share. {@code wake} runs, possibly spuriously, when a refused request may be
      * retried.
      */
-    FairShare(VolumeLoads.Load load, Runnable wake, Timer timer) {
+    public FairShare(VolumeLoads.Load load, Runnable wake, Timer timer) {
         this.load = load;
         this.wake = wake;
         this.timer = timer;
     }
 
     /** Returns whether a request may start. If not, the connection is woken later. */
-    boolean admits(RequestHeader request) {
-        refused = own > 0 && weight(request) > 0 && !load.admits();
+    public boolean admits(long dataBytes) {
+        refused = own > 0 && weight(dataBytes) > 0 && !load.admits();
         if (refused && !checkScheduled) {
             scheduleCheck();
         }
@@ -60,8 +59,8 @@ final class FairShare {
     }
 
     /** Records that a request was submitted to the volume. */
-    void begun(RequestHeader request, long nowNanos) {
-        long weight = weight(request);
+    public void begun(long dataBytes, long nowNanos) {
+        long weight = weight(dataBytes);
         if (weight > 0) {
             own += weight;
             lastStartNanos = nowNanos;
@@ -70,8 +69,8 @@ final class FairShare {
     }
 
     /** Records that a request has completed. */
-    void ended(RequestHeader request, long startNanos, long nowNanos) {
-        long weight = weight(request);
+    public void ended(long dataBytes, long startNanos, long nowNanos) {
+        long weight = weight(dataBytes);
         if (weight == 0) {
             return;
         }
@@ -88,7 +87,7 @@ final class FairShare {
     }
 
     /** Releases the share of a closed connection. {@link #ended} must not be called afterwards. */
-    void close() {
+    public void close() {
         refused = false;
         load.release(own);
         load.leave();
@@ -116,8 +115,7 @@ final class FairShare {
         }
     }
 
-    private static long weight(RequestHeader request) {
-        boolean data = request.is(Command.READ) || request.is(Command.WRITE);
-        return data ? Math.max(MIN_WEIGHT_BYTES, request.length()) : 0;
+    private static long weight(long dataBytes) {
+        return dataBytes > 0 ? Math.max(MIN_WEIGHT_BYTES, dataBytes) : 0;
     }
 }

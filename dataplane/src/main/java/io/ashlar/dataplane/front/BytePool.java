@@ -1,4 +1,4 @@
-package io.ashlar.dataplane.nbd;
+package io.ashlar.dataplane.front;
 
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
@@ -13,10 +13,10 @@ import java.util.concurrent.Executor;
  * a payload, or does not read its replies. Confined to its loop, except for the methods whose names
  * end in {@code Soon}.
  */
-final class BytePool {
+public final class BytePool {
 
     /** A connection on this loop that may hold bytes of the budget. */
-    interface Holder {
+    public interface Holder {
 
         /**
          * Returns whether the connection has held bytes without progress for {@code stallNanos};
@@ -34,7 +34,7 @@ final class BytePool {
     private final Set<Holder> holders = new LinkedHashSet<>();
     private long checkedNanos = Long.MIN_VALUE / 2;
 
-    BytePool(ByteBudget budget, Executor loop) {
+    public BytePool(ByteBudget budget, Executor loop) {
         this.budget = budget;
         this.loop = loop;
         budget.enter(this);
@@ -97,7 +97,7 @@ final class BytePool {
     }
 
     /** Returns the server's budget. */
-    ByteBudget budget() {
+    public ByteBudget budget() {
         return budget;
     }
 
@@ -112,12 +112,12 @@ final class BytePool {
     }
 
     /** Registers a connection for stall checks. */
-    void enter(Holder holder) {
+    public void enter(Holder holder) {
         holders.add(holder);
     }
 
     /** Unregisters a connection. */
-    void leave(Holder holder) {
+    public void leave(Holder holder) {
         holders.remove(holder);
     }
 

@@ -1,4 +1,4 @@
-package io.ashlar.dataplane.nbd;
+package io.ashlar.dataplane.front;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.volume.Allocation;
@@ -17,25 +17,25 @@ import java.util.function.Supplier;
  * An in-memory volume that checks the calling contract of {@link AttachedVolume}. Tests can control
  * its replies and failures.
  */
-final class MemoryVolume implements AttachedVolume {
+public final class MemoryVolume implements AttachedVolume {
 
     /** What tests steer, shared by all attachments of a volume. */
-    static final class Steering {
+    public static final class Steering {
         /** Runs the replies; a test may keep or delay them. Called on the volume's loop. */
-        volatile Executor replies = Runnable::run;
+        public volatile Executor replies = Runnable::run;
 
         /** The next request fails so, once. */
-        final AtomicReference<ErrorCode> failure = new AtomicReference<>(ErrorCode.INVALID);
+        public final AtomicReference<ErrorCode> failure = new AtomicReference<>(ErrorCode.INVALID);
 
-        volatile boolean failing;
+        public volatile boolean failing;
 
         /** Called on the volume's loop. */
-        volatile Runnable onDetach = () -> {};
+        public volatile Runnable onDetach = () -> {};
 
-        final AtomicInteger attachments = new AtomicInteger();
-        final AtomicInteger flushes = new AtomicInteger();
-        final AtomicInteger fuas = new AtomicInteger();
-        final AtomicInteger requests = new AtomicInteger();
+        public final AtomicInteger attachments = new AtomicInteger();
+        public final AtomicInteger flushes = new AtomicInteger();
+        public final AtomicInteger fuas = new AtomicInteger();
+        public final AtomicInteger requests = new AtomicInteger();
     }
 
     private final String name;
@@ -45,7 +45,7 @@ final class MemoryVolume implements AttachedVolume {
     private Runnable lost = () -> {};
     private Runnable look = () -> {};
 
-    MemoryVolume(String name, MemoryDisk disk, Steering steering, EventLoop loop) {
+    public MemoryVolume(String name, MemoryDisk disk, Steering steering, EventLoop loop) {
         this.name = name;
         this.disk = disk;
         this.steering = steering;
@@ -108,7 +108,7 @@ final class MemoryVolume implements AttachedVolume {
         look = action;
     }
 
-    void callRoll() {
+    public void callRoll() {
         onLoop();
         look.run();
     }
@@ -121,7 +121,7 @@ final class MemoryVolume implements AttachedVolume {
     }
 
     /** Loses the attachment; from any thread. */
-    void lose() {
+    public void lose() {
         loop.execute(() -> lost.run());
     }
 

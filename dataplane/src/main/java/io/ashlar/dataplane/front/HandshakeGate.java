@@ -1,4 +1,4 @@
-package io.ashlar.dataplane.nbd;
+package io.ashlar.dataplane.front;
 
 import io.netty.channel.Channel;
 import java.util.Iterator;
@@ -10,32 +10,32 @@ import java.util.Set;
  * something. When the limit is reached, the oldest such connection is closed, so that idle
  * connections cannot lock out a real client. Thread-safe.
  */
-final class HandshakeGate {
+public final class HandshakeGate {
 
     private final int capacity;
-    private final NbdMetrics metrics;
+    private final ConnectionMetrics metrics;
     private final Set<Channel> inside = new LinkedHashSet<>();
 
-    HandshakeGate(int capacity, NbdMetrics metrics) {
+    public HandshakeGate(int capacity, ConnectionMetrics metrics) {
         this.capacity = capacity;
         this.metrics = metrics;
     }
 
     /** Adds a connection that waits for its client. */
-    synchronized void enter(Channel channel) {
+    public synchronized void enter(Channel channel) {
         if (inside.size() == capacity) {
             Iterator<Channel> oldest = inside.iterator();
             var _ = oldest.next().close();
             oldest.remove();
             metrics.handshakes().dec();
-            metrics.dropped();
+            metrics.dropped().mark();
         }
         inside.add(channel);
         metrics.handshakes().inc();
     }
 
     /** Removes a connection whose client has sent a query or disconnected. */
-    synchronized void leave(Channel channel) {
+    public synchronized void leave(Channel channel) {
         if (inside.remove(channel)) {
             metrics.handshakes().dec();
         }

@@ -1,4 +1,4 @@
-package io.ashlar.dataplane.nbd;
+package io.ashlar.dataplane.front;
 
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
@@ -8,17 +8,17 @@ import java.util.function.Consumer;
  * A queue of received bytes that are not yet consumed; it owns the buffers. It is passed from the
  * handshake to the transmission phase, so that requests which a client sends early are not lost.
  */
-final class InputBuffer {
+public final class InputBuffer {
 
     private final ArrayDeque<ByteBuf> buffers = new ArrayDeque<>();
 
     /** Appends a buffer and takes ownership of it. */
-    void add(ByteBuf buffer) {
+    public void add(ByteBuf buffer) {
         buffers.add(buffer);
     }
 
     /** Releases the consumed buffers, and returns whether none is left. */
-    boolean isEmpty() {
+    public boolean isEmpty() {
         while (true) {
             ByteBuf first = buffers.peekFirst();
             if (first == null) {
@@ -32,22 +32,22 @@ final class InputBuffer {
     }
 
     /** Returns the number of unconsumed bytes. */
-    long bytes() {
+    public long bytes() {
         return buffers.stream().mapToLong(ByteBuf::readableBytes).sum();
     }
 
     /** Returns the first buffer. Call only if {@link #isEmpty()} is false. */
-    ByteBuf first() {
+    public ByteBuf first() {
         return buffers.getFirst();
     }
 
     /** Passes all bytes to {@code reader} without consuming them. */
-    void peek(Consumer<ByteBuf> reader) {
+    public void peek(Consumer<ByteBuf> reader) {
         buffers.forEach(buffer -> reader.accept(buffer.duplicate()));
     }
 
     /** Releases all buffers. */
-    void release() {
+    public void release() {
         buffers.forEach(ByteBuf::release);
         buffers.clear();
     }
