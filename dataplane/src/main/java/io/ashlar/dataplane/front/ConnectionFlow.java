@@ -25,7 +25,7 @@ public final class ConnectionFlow {
         void throttle(boolean on);
 
         /** Called after the outbox is flushed. */
-        void drained();
+        default void drained() {}
 
         /** Returns whether a request or a resend waits for the window. */
         boolean waitsForSpace();

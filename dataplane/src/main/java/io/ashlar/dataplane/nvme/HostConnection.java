@@ -1,0 +1,250 @@
+package io.ashlar.dataplane.nvme;
+
+import io.ashlar.dataplane.front.ConnectionMetrics;
+import io.ashlar.dataplane.front.InputBuffer;
+import io.ashlar.dataplane.front.ServerClosing;
+import io.ashlar.dataplane.nvme.protocol.AuthenticationCommands;
+import io.ashlar.dataplane.nvme.protocol.Command;
+import io.ashlar.dataplane.nvme.protocol.Completion;
+import io.ashlar.dataplane.nvme.protocol.Framing;
+import io.ashlar.dataplane.nvme.protocol.Pdu;
+import io.ashlar.dataplane.nvme.protocol.QueuePair;
+import io.ashlar.dataplane.nvme.protocol.Violation;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import java.io.IOException;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One TCP connection from a host, which carries one queue. It buffers the input, and passes it to
+ * the handler of its current phase: first {@link QueueSetup}, then an {@link AdminQueue} or an
+ * {@link IoQueue}. Runs on the channel's loop, which changes when the queue's volume is known.
+ */
+final class HostConnection extends ChannelInboundHandlerAdapter {
+
+    private static final Logger LOG = LoggerFactory.getLogger(HostConnection.class);
+
+    /** How long a host has to read the last PDU before its connection is closed. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
+    /** The handler of a phase. */
+    interface Phase {
+
+        /** There may be new input. */
+        void received();
+
+        /** Netty has finished reading, or the socket accepts data again. */
+        void mayFlush();
+
+        /** The connection is closed or closing. Called once. */
+        void closed();
+    }
+
+    private final Channel channel;
+    private final SocketAddress address;
+    private final ConnectionMetrics metrics;
+    private final InputBuffer input = new InputBuffer();
+    private final QueuePair queue = new QueuePair();
+    private Optional<Phase> phase = Optional.empty();
+    private AuthenticationCommands authentication = new AuthenticationCommands(Optional.empty());
+    private long receivedBytes;
+    private boolean closed;
+
+    private HostConnection(Channel channel, ConnectionMetrics metrics) {
+        this.channel = channel;
+        this.address = Optional.ofNullable(channel.remoteAddress()).orElse(channel.localAddress());
+        this.metrics = metrics;
+    }
+
+    /** Takes over a new channel. */
+    static void accept(Channel channel, TargetContext context) {
+        HostConnection connection = new HostConnection(channel, context.connections());
+        channel.pipeline().addLast("nvme", connection);
+        connection.enter(new QueueSetup(connection, context));
+    }
+
+    Channel channel() {
+        return channel;
+    }
+
+    SocketAddress address() {
+        return address;
+    }
+
+    QueuePair queue() {
+        return queue;
+    }
+
+    AuthenticationCommands authentication() {
+        return authentication;
+    }
+
+    void authenticateWith(AuthenticationCommands commands) {
+        authentication = commands;
+    }
+
+    long receivedBytes() {
+        return receivedBytes;
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    /** Begins a phase, which gets the input that is left. */
+    void enter(Phase next) {
+        phase = Optional.of(next);
+        next.received();
+        next.mayFlush();
+    }
+
+    /**
+     * Returns the next PDU that a phase has to handle, or empty if there is none yet. A PDU that
+     * ends the connection is handled here.
+     */
+    Optional<Pdu> next() {
+        while (!closed && !input.isEmpty()) {
+            Optional<Pdu> pdu = queue.next(input.first());
+            switch (pdu.orElse(null)) {
+                case null -> {}
+                case Pdu.Initialize(Framing framing) -> write(queue.initialize(framing));
+                case Pdu.Terminate(int error) -> drop("the host reported fatal error " + error);
+                case Violation violation -> terminate(violation);
+                case Command _, Pdu.Transferred _ -> {
+                    return pdu;
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private void terminate(Violation violation) {
+        write(violation.terminationRequest());
+        dropWhenSent(violation.message());
+    }
+
+    /** Completes a command outside the I/O path, which has its own send queue. */
+    void complete(int commandId, Completion completion) {
+        if (!closed) {
+            queue.complete(commandId, completion).forEach(this::write);
+            channel.flush();
+        }
+    }
+
+    private void write(byte[] bytes) {
+        var _ = channel.write(Unpooled.wrappedBuffer(bytes), channel.voidPromise());
+    }
+
+    /** Starts or stops reading from the socket. */
+    void reading(boolean wanted) {
+        channel.config().setAutoRead(wanted && !closed);
+    }
+
+    /** Closes the connection because of a fault, once the host has been sent what is queued. */
+    void dropWhenSent(String why) {
+        if (!closed) {
+            logDrop(why);
+            closeWhenSent();
+        }
+    }
+
+    /** Closes the connection once the host has been sent what is queued. */
+    void closeWhenSent() {
+        if (!closed) {
+            end();
+            channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+            Future<?> timeout =
+                    channel.eventLoop()
+                            .schedule(this::close, CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+            channel.closeFuture().addListener(_ -> timeout.cancel(false));
+        }
+    }
+
+    /** Closes the connection at once because of a fault. */
+    void drop(String why) {
+        if (!closed) {
+            logDrop(why);
+        }
+        close();
+    }
+
+    private void logDrop(String why) {
+        LOG.info("the NVMe connection from {} is closed: {}", address, why);
+        metrics.dropped().mark();
+    }
+
+    /** Closes the connection at once. None of its remaining commands is executed. */
+    void close() {
+        end();
+        var _ = channel.close();
+    }
+
+    private void end() {
+        if (!closed) {
+            closed = true;
+            input.release();
+            phase.ifPresent(Phase::closed);
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        ByteBuf bytes = (ByteBuf) message;
+        if (closed) {
+            bytes.release();
+            return;
+        }
+        receivedBytes += bytes.readableBytes();
+        input.add(bytes);
+        phase.ifPresent(Phase::received);
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        mayFlush();
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        mayFlush();
+    }
+
+    private void mayFlush() {
+        if (!closed) {
+            phase.ifPresent(Phase::mayFlush);
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        end();
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof ServerClosing || event instanceof ChannelInputShutdownEvent) {
+            close();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        if (cause instanceof IOException) {
+            LOG.debug("the NVMe connection from {} broke: {}", address, cause.getMessage());
+        } else {
+            LOG.error("the NVMe connection from {} is closed after an unexpected failure", address, cause);
+        }
+        close();
+    }
+}

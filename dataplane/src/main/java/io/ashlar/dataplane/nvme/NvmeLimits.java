@@ -1,0 +1,36 @@
+package io.ashlar.dataplane.nvme;
+
+import java.time.Duration;
+
+/**
+ * The limits and timeouts of the NVMe target. The limits on requests in flight are those of all
+ * front ends.
+ *
+ * @param connections the most open connections; a controller has two
+ * @param handshakes the most connections that have not completed Connect and authentication; a new
+ *     one evicts the oldest
+ * @param handshakeTime the time for Connect and authentication, which includes a takeover
+ * @param challengeTime the time within which a host must answer a challenge
+ * @param noRouteTime how long a path may lack a route before it is reported as inaccessible
+ * @param attachPause the pause between two attempts to attach an inaccessible path again
+ * @param discoveryPoll how often a discovery controller checks its log for changes
+ */
+record NvmeLimits(
+        int connections,
+        int handshakes,
+        Duration handshakeTime,
+        Duration challengeTime,
+        Duration noRouteTime,
+        Duration attachPause,
+        Duration discoveryPoll) {
+
+    static final NvmeLimits STANDARD =
+            new NvmeLimits(
+                    8192,
+                    2048,
+                    Duration.ofSeconds(20),
+                    Duration.ofSeconds(3),
+                    Duration.ofSeconds(3),
+                    Duration.ofMillis(100),
+                    Duration.ofSeconds(2));
+}

@@ -1,0 +1,247 @@
+package io.ashlar.dataplane.nvme;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.SubsystemNqn;
+import io.ashlar.dataplane.nvme.protocol.AnaState;
+import io.ashlar.dataplane.nvme.protocol.Connect;
+import io.ashlar.dataplane.volume.AttachedVolume;
+import io.ashlar.dataplane.volume.HostPath;
+import io.ashlar.dataplane.volume.Reply;
+import io.netty.channel.EventLoop;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Keeps a controller attached to its volume. When the attachment is lost or has no route for too
+ * long, the path becomes inaccessible, so that the host uses another one, and is attached again.
+ * Runs on the volume's loop.
+ */
+final class PathAttachment {
+
+    /** The controller. */
+    interface Listener {
+
+        /** The first attachment accepts requests. */
+        void arrived();
+
+        /** The state of the path or the size of the volume may have changed. */
+        void changed(AnaState state, long sizeBytes);
+
+        /** See {@link HostPath#challenge}. */
+        void challenge(Runnable answered);
+
+        Optional<IoQueue> ioQueue();
+
+        /** Ends the controller if the host has closed one of its connections. */
+        void checkHost();
+
+        /** Ends the controller. */
+        void end(String why);
+    }
+
+    private final String name;
+    private final EventLoop loop;
+    private final SubsystemNqn subsystem;
+    private final Connect connect;
+    private final TargetContext context;
+    private final Listener listener;
+    private final Timeout timeout = new Timeout();
+    private Optional<Attempt> current;
+    private long sizeBytes;
+    private boolean arrived;
+    private boolean inaccessible;
+    private boolean closed;
+
+    PathAttachment(
+            AttachedVolume volume,
+            SubsystemNqn subsystem,
+            Connect connect,
+            TargetContext context,
+            Listener listener) {
+        this.name = volume.info().name();
+        this.loop = volume.loop();
+        this.sizeBytes = volume.info().sizeBytes();
+        this.subsystem = subsystem;
+        this.connect = connect;
+        this.context = context;
+        this.listener = listener;
+        this.current = Optional.of(new Attempt(volume));
+    }
+
+    /** Returns the name of the volume. */
+    String name() {
+        return name;
+    }
+
+    /** Returns the volume, or empty while the path is inaccessible. */
+    Optional<AttachedVolume> volume() {
+        return current.isPresent() ? current.get().usable : Optional.empty();
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    /** Announces the path. The host must not be able to send I/O commands yet. */
+    void arrive() {
+        current.ifPresent(Attempt::arrive);
+    }
+
+    void close() {
+        closed = true;
+        detach();
+        countInaccessible(false);
+    }
+
+    private void detach() {
+        timeout.cancel();
+        Optional<Attempt> ended = current;
+        current = Optional.empty();
+        ended.ifPresent(attempt -> attempt.volume.detach());
+    }
+
+    /** Detaches first, so that nothing is resent that the host repeats on another path. */
+    private void lose() {
+        detach();
+        if (!arrived) {
+            listener.end("volume '" + name + "' is not served");
+            return;
+        }
+        countInaccessible(true);
+        listener.changed(AnaState.INACCESSIBLE, sizeBytes);
+        attachLater();
+    }
+
+    private void countInaccessible(boolean now) {
+        if (now != inaccessible) {
+            inaccessible = now;
+            context.metrics().inaccessible().inc(now ? 1 : -1);
+        }
+    }
+
+    private void attachLater() {
+        if (!closed) {
+            timeout.start(loop, context.limits().attachPause(), this::attach);
+        }
+    }
+
+    private void attach() {
+        context.directory()
+                .attach(subsystem, connect.hostNqn(), LoopReplies.on(loop, this::attached, this::notAttached));
+    }
+
+    private void attached(SubsystemDirectory.Namespace namespace) {
+        AttachedVolume volume = namespace.volume();
+        if (closed || !volume.loop().equals(loop)) {
+            volume.loop().execute(volume::detach);
+            listener.end("volume '" + name + "' has moved to another event loop");
+            return;
+        }
+        current = Optional.of(new Attempt(volume));
+        arrive();
+    }
+
+    private void notAttached(ErrorCode code, String why) {
+        if (code == ErrorCode.NOT_FOUND || code == ErrorCode.FENCED) {
+            listener.end(why);
+        } else {
+            attachLater();
+        }
+    }
+
+    /** One attachment. Its callbacks do nothing once it is no longer the current one. */
+    private final class Attempt implements HostPath {
+
+        private final AttachedVolume volume;
+
+        /** The volume, once commands may be submitted to it. */
+        private Optional<AttachedVolume> usable = Optional.empty();
+
+        private AnaState state = AnaState.NON_OPTIMIZED;
+
+        Attempt(AttachedVolume volume) {
+            this.volume = volume;
+        }
+
+        private boolean isCurrent() {
+            return current.isPresent() && current.get().equals(this);
+        }
+
+        void arrive() {
+            volume.onRollCall(listener::checkHost);
+            volume.onRest(nanos -> listener.ioQueue().ifPresent(queue -> queue.throttleFor(nanos)));
+            volume.onWritesWait(() -> listener.ioQueue().ifPresent(IoQueue::writesWait));
+            volume.onResend(resend ->
+                    listener.ioQueue().ifPresentOrElse(queue -> queue.whenBudgetAllows(resend), resend));
+            volume.onLost(this::lost);
+            if (isCurrent()) {
+                volume.arrive(this, Reply.of(_ -> announced(), (_, _) -> lost()));
+            }
+        }
+
+        private void lost() {
+            if (isCurrent()) {
+                lose();
+            }
+        }
+
+        /**
+         * A new attachment may have been given the claim without a challenge. That is safe only for
+         * a new controller. On an older one, the host may have abandoned writes that are still on
+         * their way.
+         */
+        private void announced() {
+            if (arrived) {
+                challenge(this::open);
+            } else {
+                open();
+            }
+        }
+
+        private void open() {
+            if (!isCurrent()) {
+                return;
+            }
+            usable = Optional.of(volume);
+            countInaccessible(false);
+            report();
+            if (!arrived) {
+                arrived = true;
+                listener.arrived();
+            }
+        }
+
+        private void report() {
+            if (usable.isPresent()) {
+                sizeBytes = volume.info().sizeBytes();
+                listener.changed(state, sizeBytes);
+            }
+        }
+
+        @Override
+        public UUID host() {
+            return connect.host();
+        }
+
+        @Override
+        public void challenge(Runnable answered) {
+            if (isCurrent()) {
+                listener.challenge(answered);
+            }
+        }
+
+        @Override
+        public void changed(State next) {
+            if (!isCurrent()) {
+                return;
+            }
+            if (next != State.NO_ROUTE) {
+                timeout.cancel();
+            } else if (!timeout.running()) {
+                timeout.start(loop, context.limits().noRouteTime(), this::lost);
+            }
+            state = next == State.OPTIMIZED ? AnaState.OPTIMIZED : AnaState.NON_OPTIMIZED;
+            report();
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.ashlar.dataplane.nvme;
+
+import io.ashlar.common.metrics.Metrics;
+import io.ashlar.dataplane.front.ClientResources;
+import io.ashlar.dataplane.front.ConnectionMetrics;
+import io.ashlar.dataplane.front.HandshakeGate;
+import io.ashlar.dataplane.nvme.auth.HostSecrets;
+
+/** The state that all connections of an NVMe server share. Thread-safe. */
+record TargetContext(
+        SubsystemDirectory directory,
+        HostSecrets secrets,
+        ClientResources resources,
+        NvmeLimits limits,
+        NvmeMetrics metrics,
+        ConnectionMetrics connections,
+        HandshakeGate gate,
+        Controllers controllers) {
+
+    static TargetContext of(
+            SubsystemDirectory directory,
+            HostSecrets secrets,
+            ClientResources resources,
+            NvmeLimits limits,
+            Metrics metrics) {
+        ConnectionMetrics connections = ConnectionMetrics.of(metrics.registry(), "nvme");
+        return new TargetContext(
+                directory,
+                secrets,
+                resources,
+                limits,
+                NvmeMetrics.of(metrics.registry()),
+                connections,
+                new HandshakeGate(limits.handshakes(), connections),
+                new Controllers());
+    }
+}

@@ -1,0 +1,177 @@
+package io.ashlar.dataplane.nvme.protocol;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Executes the commands of an admin queue, for an I/O controller or a discovery controller. */
+public final class AdminCommands {
+
+    /** Sends completions to the host. */
+    public interface Completer {
+        void complete(int commandId, Completion completion);
+    }
+
+    /** What depends on the kind of controller. */
+    public interface Subsystem {
+
+        /** The host has enabled the controller. {@link #ready} must follow. */
+        void enabled();
+
+        /** The host has reset the controller or shut it down. */
+        void stopped();
+
+        /** Returns the data structure of an Identify command, or empty if it is not supported. */
+        Optional<byte[]> identify(int structure, long namespace);
+
+        /** Passes a log page to {@code reply}, or empty if it is not supported. */
+        void log(LogRequest request, Consumer<Optional<byte[]>> reply);
+    }
+
+    /**
+     * A request for a log page.
+     *
+     * @param specific the log-specific field (LSP)
+     * @param fromStart whether the host reads from the start of the page
+     */
+    public record LogRequest(int page, int specific, boolean fromStart) {}
+
+    private static final int GET_LOG_PAGE = 0x02;
+    private static final int IDENTIFY = 0x06;
+    private static final int ABORT = 0x08;
+    private static final int SET_FEATURES = 0x09;
+    private static final int GET_FEATURES = 0x0a;
+    private static final int EVENT_REQUEST = 0x0c;
+    private static final int KEEP_ALIVE = 0x18;
+
+    private static final int WRITE_CACHE = 0x06;
+    private static final int NUMBER_OF_QUEUES = 0x07;
+    private static final int EVENT_CONFIGURATION = 0x0b;
+    private static final int KEEP_ALIVE_TIMER = 0x0f;
+
+    /** One submission queue and one completion queue; both numbers count from 0. */
+    private static final Completion ONE_QUEUE = Completion.ofResult(0);
+
+    private static final Completion NOT_ABORTED = Completion.ofResult(1);
+
+    private final Subsystem subsystem;
+    private final Completer completer;
+    private final Properties properties;
+    private final AsyncEvents events;
+    private Duration keepAlive;
+
+    /** Creates the state of a disabled controller. */
+    public AdminCommands(Subsystem subsystem, Completer completer, Duration keepAlive) {
+        this.subsystem = subsystem;
+        this.completer = completer;
+        this.keepAlive = keepAlive;
+        this.properties = new Properties(subsystem::enabled, subsystem::stopped);
+        this.events = new AsyncEvents(completer);
+    }
+
+    public AsyncEvents events() {
+        return events;
+    }
+
+    /** Returns the keep-alive timeout that the host has set; zero for none. */
+    public Duration keepAlive() {
+        return keepAlive;
+    }
+
+    /** Makes the enabled controller accept commands. */
+    public void ready() {
+        properties.ready();
+    }
+
+    public boolean isReady() {
+        return properties.isReady();
+    }
+
+    /** Executes a command. Only event requests and log pages may complete later. */
+    public void execute(Command command) {
+        Status status = command.validate();
+        if (status != Status.SUCCESS) {
+            complete(command, Completion.of(status));
+        } else if (command.isFabrics()) {
+            complete(command, properties.execute(command));
+        } else if (command.opcode() == KEEP_ALIVE) {
+            complete(command, Completion.OK);
+        } else if (!isReady()) {
+            complete(command, Completion.of(Status.COMMAND_SEQUENCE_ERROR));
+        } else {
+            switch (command.opcode()) {
+                case EVENT_REQUEST -> events.requested(command.id());
+                case GET_LOG_PAGE -> getLogPage(command);
+                case IDENTIFY -> complete(command, identify(command));
+                case GET_FEATURES -> complete(command, getFeature(command));
+                case SET_FEATURES -> complete(command, setFeature(command));
+                case ABORT -> complete(command, NOT_ABORTED);
+                default -> complete(command, Completion.of(Status.INVALID_OPCODE));
+            }
+        }
+    }
+
+    private void complete(Command command, Completion completion) {
+        completer.complete(command.id(), completion);
+    }
+
+    private Completion identify(Command command) {
+        int structure = command.bits(10, 0, 8);
+        if (Identify.describesNamespace(structure) && command.namespace() != Capabilities.NAMESPACE_ID) {
+            return Completion.of(Status.INVALID_NAMESPACE);
+        }
+        return subsystem
+                .identify(structure, command.namespace())
+                .map(data -> command.read(data, 0, Identify.BYTES))
+                .orElseGet(() -> Completion.of(Status.INVALID_FIELD));
+    }
+
+    private void getLogPage(Command command) {
+        long dwords = ((long) command.bits(11, 0, 16) << 16 | command.bits(10, 16, 16)) + 1;
+        long length = dwords * Integer.BYTES;
+        long offset = command.qword(12);
+        if (length > Capabilities.LOG_BYTES || offset < 0 || offset % Integer.BYTES != 0) {
+            complete(command, Completion.of(Status.INVALID_FIELD));
+            return;
+        }
+        subsystem.log(
+                new LogRequest(command.bits(10, 0, 8), command.bits(10, 8, 7), offset == 0),
+                page -> complete(command, part(command, page, offset, (int) length)));
+    }
+
+    private static Completion part(Command command, Optional<byte[]> page, long offset, int length) {
+        if (page.isEmpty()) {
+            return Completion.of(Status.INVALID_LOG_PAGE);
+        }
+        // A page can shrink between two commands, so the part beyond its end reads as zeros.
+        return command.read(page.get(), (int) Math.min(offset, page.get().length), length);
+    }
+
+    private Completion getFeature(Command command) {
+        return switch (command.bits(10, 0, 8)) {
+            case WRITE_CACHE -> Completion.ofResult(1);
+            case NUMBER_OF_QUEUES -> ONE_QUEUE;
+            case EVENT_CONFIGURATION -> Completion.ofResult(events.configuration());
+            case KEEP_ALIVE_TIMER -> Completion.ofResult(keepAlive.toMillis());
+            default -> Completion.of(Status.INVALID_FIELD);
+        };
+    }
+
+    private Completion setFeature(Command command) {
+        long value = command.dword(11);
+        return switch (command.bits(10, 0, 8)) {
+            case WRITE_CACHE ->
+                    (value & 1) != 0 ? Completion.OK : Completion.of(Status.FEATURE_NOT_CHANGEABLE);
+            case NUMBER_OF_QUEUES -> ONE_QUEUE;
+            case EVENT_CONFIGURATION -> {
+                events.configure(value);
+                yield Completion.OK;
+            }
+            case KEEP_ALIVE_TIMER -> {
+                keepAlive = Duration.ofMillis(value);
+                yield Completion.OK;
+            }
+            default -> Completion.of(Status.INVALID_FIELD);
+        };
+    }
+}

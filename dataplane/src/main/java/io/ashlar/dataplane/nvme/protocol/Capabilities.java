@@ -1,0 +1,28 @@
+package io.ashlar.dataplane.nvme.protocol;
+
+/** The limits that a controller advertises, and enforces. */
+public final class Capabilities {
+
+    /** The most entries of a queue (MQES, MAXCMD). */
+    public static final int QUEUE_ENTRIES = 128;
+
+    /** The longest read or write (MDTS), and the most data in one PDU (MAXH2CDATA). */
+    public static final int TRANSFER_BYTES = 1 << 20;
+
+    /** The most data that a command may carry in its capsule (IOCCSZ). */
+    public static final int IN_CAPSULE_BYTES = 16 << 10;
+
+    /** The longest part of a log page that one command may read. */
+    static final int LOG_BYTES = 64 << 10;
+
+    /** The id of a subsystem's only namespace, and of its only ANA group. */
+    static final int NAMESPACE_ID = 1;
+
+    /** The namespace id that means all namespaces. */
+    static final long ALL_NAMESPACES = 0xffff_ffffL;
+
+    /** NVMe 1.4. */
+    static final int VERSION = 0x01_04_00;
+
+    private Capabilities() {}
+}

@@ -1,0 +1,62 @@
+package io.ashlar.dataplane.nvme.protocol;
+
+import io.ashlar.common.id.SubsystemNqn;
+import io.netty.util.NetUtil;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+
+/** The log page in which a discovery controller lists the paths that a host should connect. */
+public final class DiscoveryLog {
+
+    /** The id of the page. */
+    public static final int PAGE = 0x70;
+
+    /** One path to a subsystem. {@code portId} identifies the server. */
+    public record Entry(SubsystemNqn subsystem, InetSocketAddress address, int portId) {}
+
+    private static final int ENTRY_BYTES = 1024;
+    private static final int TCP = 3;
+    private static final int NVM_SUBSYSTEM = 2;
+    private static final int ADMIN_QUEUE_ENTRIES = 32;
+
+    private List<Entry> entries = List.of();
+    private long generation;
+
+    /** Creates an empty log. */
+    public DiscoveryLog() {}
+
+    /** Replaces the entries, and returns whether they differ. */
+    public boolean update(List<Entry> next) {
+        if (next.equals(entries)) {
+            return false;
+        }
+        entries = List.copyOf(next);
+        generation++;
+        return true;
+    }
+
+    /** Returns the whole page. */
+    public byte[] page() {
+        Fields page =
+                new Fields(ENTRY_BYTES * (entries.size() + 1))
+                        .u64(0, generation)
+                        .u64(8, entries.size());
+        int at = ENTRY_BYTES;
+        for (Entry entry : entries) {
+            InetAddress address = entry.address().getAddress();
+            page.u8(at, TCP)
+                    .u8(at + 1, address instanceof Inet6Address ? 2 : 1) // ADRFAM
+                    .u8(at + 2, NVM_SUBSYSTEM)
+                    .u16(at + 4, entry.portId())
+                    .u16(at + 6, 0xffff) // CNTLID: assigned at Connect
+                    .u16(at + 8, ADMIN_QUEUE_ENTRIES)
+                    .text(at + 32, Integer.toString(entry.address().getPort()))
+                    .text(at + 256, entry.subsystem().toString())
+                    .text(at + 512, NetUtil.toAddressString(address));
+            at += ENTRY_BYTES;
+        }
+        return page.bytes();
+    }
+}
