@@ -1,10 +1,12 @@
 package io.ashlar.dataplane.forward;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.dataplane.forward.PendingRequests.Kind;
 import io.ashlar.dataplane.volume.Allocation;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.ExportInfo;
+import io.ashlar.dataplane.volume.HostPath;
 import io.ashlar.dataplane.volume.Reply;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
@@ -14,6 +16,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a client attached to a volume when the coordinator changes or a link breaks. When the route
@@ -29,6 +32,9 @@ import java.util.function.LongConsumer;
  * <p>The coordinator refuses changes and flushes while the volume has too few copies. Those
  * requests wait here, without a time limit, and are resent when a poll shows that the volume
  * accepts changes again.
+ *
+ * <p>If the client is one path of a multipath host, every change and flush, whether new or resent,
+ * passes through its {@link PathClaim}.
  */
 public final class FailoverVolume implements AttachedVolume {
 
@@ -90,6 +96,9 @@ public final class FailoverVolume implements AttachedVolume {
      */
     private Optional<Future<?>> limit = Optional.empty();
 
+    /** Present if the client is a path of a multipath host. */
+    private @Nullable PathClaim claim;
+
     private Runnable onLost = () -> {};
     private Runnable clientCheck = () -> {};
     private Runnable onWritesWait = () -> {};
@@ -130,27 +139,27 @@ public final class FailoverVolume implements AttachedVolume {
 
     @Override
     public void read(long offset, int length, Reply<byte[]> reply) {
-        ask((to, answer) -> to.read(offset, length, answer), reply, false);
+        ask((to, answer) -> to.read(offset, length, answer), reply, Kind.QUERY);
     }
 
     @Override
     public void write(long offset, byte[] data, boolean fua, Reply<Done> reply) {
-        ask((to, answer) -> to.write(offset, data, fua, answer), reply, !fua);
+        ask((to, answer) -> to.write(offset, data, fua, answer), reply, Kind.ofChange(fua));
     }
 
     @Override
     public void zero(long offset, long length, boolean mayTrim, boolean fua, Reply<Done> reply) {
-        ask((to, answer) -> to.zero(offset, length, mayTrim, fua, answer), reply, !fua);
+        ask((to, answer) -> to.zero(offset, length, mayTrim, fua, answer), reply, Kind.ofChange(fua));
     }
 
     @Override
     public void trim(long offset, long length, boolean fua, Reply<Done> reply) {
-        ask((to, answer) -> to.trim(offset, length, fua, answer), reply, !fua);
+        ask((to, answer) -> to.trim(offset, length, fua, answer), reply, Kind.ofChange(fua));
     }
 
     @Override
     public void allocation(long offset, long length, Reply<List<Allocation>> reply) {
-        ask((to, answer) -> to.allocation(offset, length, answer), reply, false);
+        ask((to, answer) -> to.allocation(offset, length, answer), reply, Kind.QUERY);
     }
 
     /**
@@ -162,12 +171,12 @@ public final class FailoverVolume implements AttachedVolume {
     @Override
     public void flush(Reply<Done> reply) {
         long mark = unflushedWrites.mark();
-        ask(AttachedVolume::flush, Reply.then(_ -> flushed(mark, reply), reply), false);
+        ask(AttachedVolume::flush, Reply.then(_ -> flushed(mark, reply), reply), Kind.DURABLE);
     }
 
     private void flushed(long mark, Reply<Done> reply) {
         unflushedWrites.settle(mark);
-        if (mustReportLoss) {
+        if (claim == null ? mustReportLoss : claim.reportsLoss()) {
             mustReportLoss = false;
             reply.failed(
                     ErrorCode.LOST_UNFLUSHED,
@@ -183,7 +192,38 @@ public final class FailoverVolume implements AttachedVolume {
      */
     @Override
     public void arrive(Reply<Done> reply) {
-        ask(AttachedVolume::arrive, reply, false);
+        ask(AttachedVolume::arrive, reply, Kind.QUERY);
+    }
+
+    /**
+     * Registers the path after the roll call, which releases the claim of a path that the host has
+     * closed.
+     */
+    @Override
+    public void arrive(HostPath path, Reply<Done> reply) {
+        if (claim != null) {
+            throw new IllegalStateException("the attachment already has a path");
+        }
+        PathClaim created = new PathClaim(loop, path, this::giveUp);
+        claim = created;
+        arrive(Reply.then(_ -> arrived(created, reply), reply));
+    }
+
+    private void arrived(PathClaim created, Reply<Done> reply) {
+        if (over) {
+            reply.failed(ErrorCode.UNAVAILABLE, PendingRequests.DETACHED);
+        } else {
+            created.begin(reply);
+            registerPath(route);
+        }
+    }
+
+    private void registerPath(Route on) {
+        if (claim != null && isCurrent(on)) {
+            boolean lossDue = mustReportLoss;
+            mustReportLoss = false; // the path keeps track of it from now on
+            claim.follow(on, lossDue);
+        }
     }
 
     @Override
@@ -206,13 +246,21 @@ public final class FailoverVolume implements AttachedVolume {
         onRest = action;
     }
 
-    private <T> void ask(PendingRequests.Operation<T> operation, Reply<T> reply, boolean change) {
+    private <T> void ask(PendingRequests.Operation<T> operation, Reply<T> reply, Kind kind) {
         if (over) {
-            reply.failed(ErrorCode.UNAVAILABLE, "the volume is no longer attached");
+            reply.failed(ErrorCode.UNAVAILABLE, PendingRequests.DETACHED);
             return;
         }
-        PendingRequests.Request<T> request = pending.add(operation, reply, change);
+        PendingRequests.Request<T> request = pending.add(operation, reply, kind);
         if (!queueing) {
+            send(request);
+        }
+    }
+
+    private void send(PendingRequests.Request<?> request) {
+        if (claim != null && request.needsClaim()) {
+            claim.submit(request);
+        } else {
             request.ask(route.volume());
         }
     }
@@ -285,7 +333,8 @@ public final class FailoverVolume implements AttachedVolume {
     private void resend(List<PendingRequests.Request<?>> requests, Route on) {
         for (PendingRequests.Request<?> request : requests) {
             if (isCurrent(on)) {
-                request.ask(on.volume());
+                request.resending();
+                send(request);
             }
         }
     }
@@ -313,6 +362,9 @@ public final class FailoverVolume implements AttachedVolume {
             limit =
                     Optional.of(
                             loop.schedule(this::giveUp, TIMEOUT.toNanos(), TimeUnit.NANOSECONDS));
+        }
+        if (claim != null) {
+            claim.routeLost();
         }
         if (noProgress) {
             findRouteLater();
@@ -361,8 +413,10 @@ public final class FailoverVolume implements AttachedVolume {
             queueing = false;
             answered(false);
             follow(next);
+            registerPath(next);
         } else {
             follow(next);
+            registerPath(next);
             gate.accept(() -> resendPending(next));
         }
     }
@@ -387,6 +441,7 @@ public final class FailoverVolume implements AttachedVolume {
         if (!over) {
             end();
             onLost.run();
+            abandonUnclaimed();
             pending.abandon(); // after onLost, so the client sees none of these failures
         }
     }
@@ -394,8 +449,17 @@ public final class FailoverVolume implements AttachedVolume {
     private void end() {
         over = true;
         cancelTimeout();
+        if (claim != null) {
+            claim.end();
+        }
         if (!lost) {
             route.volume().detach();
+        }
+    }
+
+    private void abandonUnclaimed() {
+        if (claim != null) {
+            claim.abandon();
         }
     }
 
@@ -417,6 +481,7 @@ public final class FailoverVolume implements AttachedVolume {
         if (!over) {
             boolean unasked = queueing;
             end();
+            abandonUnclaimed();
             if (unasked) {
                 pending.abandon();
             } else {

@@ -25,6 +25,13 @@ final class ForwardedVolume implements AttachedVolume {
     private final ExportInfo info;
     private final EventLoop loop;
     private final HolderSession session;
+
+    /** The attachment that the session knows: this one, unless this is a view for a claim. */
+    private final ForwardedVolume client;
+
+    /** The claim that changes and flushes carry; 0 for none. */
+    private final long claim;
+
     private boolean lost;
     private Runnable onLost = () -> {};
     private Runnable clientCheck = () -> {};
@@ -34,6 +41,25 @@ final class ForwardedVolume implements AttachedVolume {
         this.info = info;
         this.loop = loop;
         this.session = session;
+        this.client = this;
+        this.claim = 0;
+    }
+
+    private ForwardedVolume(ForwardedVolume client, long claim) {
+        this.info = client.info;
+        this.loop = client.loop;
+        this.session = client.session;
+        this.client = client;
+        this.claim = claim;
+    }
+
+    /** Returns a view for submitting changes and flushes that carry a claim. */
+    AttachedVolume under(long number) {
+        return new ForwardedVolume(this, number);
+    }
+
+    private ForwardRequest withClaim(ForwardRequest request) {
+        return claim == 0 ? request : new ForwardRequest.Claimed(claim, request);
     }
 
     @Override
@@ -65,7 +91,7 @@ final class ForwardedVolume implements AttachedVolume {
 
     private void readPiece(long offset, int length, Reply<RaggedBytes> reply) {
         session.submit(
-                this,
+                client,
                 id -> new ForwardRequest.Read(id, offset, length),
                 length,
                 ReplyAdapter.data(offset, length, reply));
@@ -83,8 +109,8 @@ final class ForwardedVolume implements AttachedVolume {
             // The data enters the cluster here, so its checksums are computed here.
             RaggedBytes payload = RaggedBytes.of(offset + piece.at(), bytes);
             session.submit(
-                    this,
-                    id -> new ForwardRequest.Write(id, payload, fua),
+                    client,
+                    id -> withClaim(new ForwardRequest.Write(id, payload, fua)),
                     piece.length(),
                     ReplyAdapter.done(whole.part()));
         }
@@ -93,8 +119,8 @@ final class ForwardedVolume implements AttachedVolume {
     @Override
     public void zero(long offset, long length, boolean mayTrim, boolean fua, Reply<Done> reply) {
         session.submit(
-                this,
-                id -> new ForwardRequest.Zero(id, offset, length, mayTrim, fua),
+                client,
+                id -> withClaim(new ForwardRequest.Zero(id, offset, length, mayTrim, fua)),
                 0,
                 ReplyAdapter.done(reply));
     }
@@ -102,21 +128,22 @@ final class ForwardedVolume implements AttachedVolume {
     @Override
     public void trim(long offset, long length, boolean fua, Reply<Done> reply) {
         session.submit(
-                this,
-                id -> new ForwardRequest.Trim(id, offset, length, fua),
+                client,
+                id -> withClaim(new ForwardRequest.Trim(id, offset, length, fua)),
                 0,
                 ReplyAdapter.done(reply));
     }
 
     @Override
     public void flush(Reply<Done> reply) {
-        session.submit(this, ForwardRequest.Flush::new, 0, ReplyAdapter.done(reply));
+        session.submit(
+                client, id -> withClaim(new ForwardRequest.Flush(id)), 0, ReplyAdapter.done(reply));
     }
 
     @Override
     public void allocation(long offset, long length, Reply<List<Allocation>> reply) {
         session.submit(
-                this,
+                client,
                 id -> new ForwardRequest.Survey(id, offset, length),
                 0,
                 ReplyAdapter.allocations(reply));
@@ -124,7 +151,7 @@ final class ForwardedVolume implements AttachedVolume {
 
     @Override
     public void arrive(Reply<Done> reply) {
-        session.arrive(this, reply);
+        session.arrive(client, reply);
     }
 
     @Override
@@ -162,6 +189,6 @@ final class ForwardedVolume implements AttachedVolume {
 
     @Override
     public void detach() {
-        session.detached(this);
+        session.detached(client);
     }
 }

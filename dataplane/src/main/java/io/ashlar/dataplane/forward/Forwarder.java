@@ -36,6 +36,11 @@ public final class Forwarder {
          * link is up.
          */
         boolean callsRoll(ServerId server);
+
+        /** Whether the link is up, and the server supports the claims of multipath hosts. */
+        default boolean grantsClaims(ServerId server) {
+            return false;
+        }
     }
 
     /**
@@ -163,6 +168,10 @@ public final class Forwarder {
 
     boolean callsRoll(ServerId holder) {
         return wire.callsRoll(holder);
+    }
+
+    boolean grantsClaims(ServerId holder) {
+        return wire.grantsClaims(holder);
     }
 
     EventLoop loop() {

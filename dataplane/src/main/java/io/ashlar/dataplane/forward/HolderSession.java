@@ -46,6 +46,7 @@ final class HolderSession {
     private final List<Reply<Route>> waiting = new ArrayList<>();
     private final Set<ForwardedVolume> clients = new LinkedHashSet<>();
     private final Map<Long, Call> calls = new HashMap<>();
+    private final ForwardedPaths paths = new ForwardedPaths(this::sendIfOpen);
 
     private State state = State.OPENING;
     private long epoch;
@@ -100,7 +101,11 @@ final class HolderSession {
         ExportInfo export = new ExportInfo(name, sizeBytes, Optional.of(volume));
         ForwardedVolume client = new ForwardedVolume(export, forwarder.loop(), this);
         clients.add(client);
-        return new Route(client, holder, epoch, losses, untold(), admission);
+        Optional<PathRegistry> registry =
+                forwarder.grantsClaims(holder)
+                        ? Optional.of(paths.registry(client))
+                        : Optional.empty();
+        return new Route(client, holder, epoch, losses, untold(), admission, registry);
     }
 
     /**
@@ -123,6 +128,12 @@ final class HolderSession {
 
     private void send(ForwardRequest request) {
         forwarder.send(holder, new ToHolder(volume, epoch, number, request));
+    }
+
+    private void sendIfOpen(ForwardRequest request) {
+        if (state == State.OPEN) {
+            send(request);
+        }
     }
 
     void submit(
@@ -155,6 +166,8 @@ final class HolderSession {
             case ForwardReply.RollCall() -> callRoll();
             case ForwardReply.Rest(long nanos) -> clients.forEach(client -> client.throttle(nanos));
             case ForwardReply.Lost(String reason) -> end(ErrorCode.UNAVAILABLE, reason);
+            case ForwardReply.PathChanged changed -> paths.changed(changed.path(), changed.status());
+            case ForwardReply.PathRefused(long path) -> paths.refused(path);
             case ForwardReply.Data data -> answered(data.id(), data);
             case ForwardReply.Done done -> answered(done.id(), done);
             case ForwardReply.Allocations runs -> answered(runs.id(), runs);
@@ -192,9 +205,7 @@ final class HolderSession {
      */
     private void callRoll() {
         List.copyOf(clients).forEach(ForwardedVolume::callRoll);
-        if (state == State.OPEN) {
-            send(new ForwardRequest.Counted());
-        }
+        sendIfOpen(new ForwardRequest.Counted());
     }
 
     private void answered(long id, ForwardReply reply) {
@@ -203,10 +214,15 @@ final class HolderSession {
             return;
         }
         permits.release(call);
-        told |= call.request instanceof ForwardRequest.Flush && reply instanceof ForwardReply.Done;
+        told |= untold && isFlush(call.request) && reply instanceof ForwardReply.Done;
         if (!call.adapter.answer(reply)) {
             end(ErrorCode.INVALID, holder + " answered " + reply + " to " + call.request);
         }
+    }
+
+    private static boolean isFlush(ForwardRequest request) {
+        return request instanceof ForwardRequest.Flush
+                || request instanceof ForwardRequest.Claimed(long _, ForwardRequest.Flush _);
     }
 
     void detached(ForwardedVolume client) {

@@ -41,6 +41,7 @@ final class HostedSession implements AttachBarrier.Participant {
     private final List<Runnable> afterwards = new ArrayList<>();
 
     private final RollCall rollCall = new RollCall();
+    private final HostedPaths paths = new HostedPaths(this::sendReply);
 
     /**
      * The local route to the volume. It is present from the opening of the session until the epoch
@@ -176,6 +177,7 @@ final class HostedSession implements AttachBarrier.Participant {
     /** Stops executing requests. {@code then} runs when none is in flight. */
     void end(Runnable then) {
         over = true;
+        paths.removeAll();
         rollCall.over();
         if (finished) {
             then.run();
@@ -223,8 +225,19 @@ final class HostedSession implements AttachBarrier.Participant {
         if (over || attached.isEmpty() || message.epoch() != attached.get().epoch()) {
             return; // from another epoch, or sent before the session ended
         }
-        AttachedVolume to = attached.get().volume();
-        switch (message.request()) {
+        execute(attached.get(), attached.get().volume(), message.request());
+    }
+
+    private void execute(Route route, AttachedVolume to, ForwardRequest request) {
+        switch (request) {
+            case ForwardRequest.Claimed(long claim, ForwardRequest change) ->
+                    execute(route, route.paths().orElseThrow().under(claim), change);
+            case ForwardRequest.AddPath add -> paths.add(route.paths().orElseThrow(), add);
+            case ForwardRequest.RemovePath(long path) -> paths.remove(path);
+            case ForwardRequest.Claim(long path) ->
+                    paths.get(path).ifPresent(PathRegistry.Entry::claim);
+            case ForwardRequest.LossTold(long path, long loss) ->
+                    paths.get(path).ifPresent(entry -> entry.told(loss));
             case ForwardRequest.Open() -> {}
             case ForwardRequest.Leave() -> end(() -> {});
             case ForwardRequest.Counted() -> rollCall.over();

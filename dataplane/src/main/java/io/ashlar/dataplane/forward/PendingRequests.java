@@ -18,6 +18,20 @@ final class PendingRequests {
         void ask(AttachedVolume to, Reply<T> reply);
     }
 
+    /** The effect of a request on the volume. */
+    enum Kind {
+        /** It has none. */
+        QUERY,
+        /** A change that may not be durable when it succeeds. */
+        CHANGE,
+        /** A flush, or a change with FUA. */
+        DURABLE;
+
+        static Kind ofChange(boolean fua) {
+            return fua ? DURABLE : CHANGE;
+        }
+    }
+
     /** Notified of each reply before the client is. */
     interface Listener {
 
@@ -36,6 +50,8 @@ final class PendingRequests {
         boolean refused();
     }
 
+    static final String DETACHED = "the volume is no longer attached";
+
     private final Listener listener;
     private @Nullable Request<?> oldest;
     private @Nullable Request<?> newest;
@@ -44,13 +60,9 @@ final class PendingRequests {
         this.listener = listener;
     }
 
-    /**
-     * Adds a request that is to be answered once.
-     *
-     * @param change whether it is a change that is not durable when it succeeds
-     */
-    <T> Request<T> add(Operation<T> operation, Reply<T> client, boolean change) {
-        Request<T> request = new Request<>(operation, client, change);
+    /** Adds a request that is to be answered once. */
+    <T> Request<T> add(Operation<T> operation, Reply<T> client, Kind kind) {
+        Request<T> request = new Request<>(operation, client, kind);
         append(request);
         return request;
     }
@@ -128,31 +140,39 @@ final class PendingRequests {
 
         private final Operation<T> operation;
         private final Reply<T> client;
-        private final boolean change;
+        private final Kind kind;
         private @Nullable Request<?> older;
         private @Nullable Request<?> newer;
         private boolean over;
         private boolean refused;
 
-        private Request(Operation<T> operation, Reply<T> client, boolean change) {
+        private Request(Operation<T> operation, Reply<T> client, Kind kind) {
             this.operation = operation;
             this.client = client;
-            this.change = change;
+            this.kind = kind;
+        }
+
+        boolean needsClaim() {
+            return kind != Kind.QUERY;
+        }
+
+        /** Records that the request is being resent, perhaps after a wait for the claim. */
+        void resending() {
+            refused = false;
         }
 
         void ask(AttachedVolume to) {
-            refused = false;
             operation.ask(to, this);
         }
 
         private void abandon() {
             over = true;
-            client.failed(ErrorCode.UNAVAILABLE, "the volume is no longer attached");
+            client.failed(ErrorCode.UNAVAILABLE, DETACHED);
         }
 
         private Request<T> renewed() {
             over = true;
-            return new Request<>(operation, client, change);
+            return new Request<>(operation, client, kind);
         }
 
         @Override
@@ -160,7 +180,7 @@ final class PendingRequests {
             if (!over) {
                 over = true;
                 remove(this);
-                listener.answered(change);
+                listener.answered(kind == Kind.CHANGE);
                 client.done(result);
             }
         }

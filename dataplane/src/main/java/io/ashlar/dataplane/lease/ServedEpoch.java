@@ -13,10 +13,13 @@ import io.ashlar.dataplane.coordinator.Note;
 import io.ashlar.dataplane.coordinator.OriginCopy;
 import io.ashlar.dataplane.coordinator.Redundancy;
 import io.ashlar.dataplane.coordinator.VolumeCoordinator;
+import io.ashlar.dataplane.forward.ClaimTable;
 import io.ashlar.dataplane.forward.Route;
 import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.dataplane.volume.Admission;
+import io.ashlar.dataplane.volume.AttachedVolume;
+import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ExtentFlush;
@@ -77,6 +80,7 @@ public final class ServedEpoch {
 
     private final VolumeCoordinator coordinator;
     private final ByteAccess bytes;
+    private final ClaimTable claims;
     private final CopyClaim copies;
     private final Optional<CloneParent> cloneParent;
     private final Optional<RateLimit> limit;
@@ -142,6 +146,7 @@ public final class ServedEpoch {
                         new Port(),
                         cloneParent.map(CloneParent::origin));
         bytes = new ByteAccess(coordinator, cipher);
+        claims = new ClaimTable(context.port().loop(), this::settle, ClaimTable.MAX_PATHS);
         VolumeLimits limits = row.policy().limits();
         limit = limits.any() ? Optional.of(new RateLimit(limits, now)) : Optional.empty();
         neededAt = now;
@@ -242,13 +247,19 @@ public final class ServedEpoch {
                         gone -> detached(gone, through));
         attachments.add(attachment);
         locality.attached(through, context.now());
+        AttachedVolume watched = watcher.attached(this, attachment);
         return new Route(
-                watcher.attached(this, attachment),
+                watched,
                 context.local().server(),
                 number(),
                 extents().mapToLong(ExtentRow::lossyActivations).sum(),
                 extents().anyMatch(ExtentRow::lossUntold),
-                Admission.of(row.publications()));
+                Admission.of(row.publications()),
+                Optional.of(claims.registry(watched, context.isSelf(through))));
+    }
+
+    private void settle(Runnable then) {
+        bytes.settle(Reply.of(_ -> then.run(), (_, why) -> stepDown(why)));
     }
 
     private void detached(Attachment attachment, ServerId through) {

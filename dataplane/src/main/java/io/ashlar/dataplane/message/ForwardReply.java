@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.message;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.volume.Admission;
 import io.ashlar.dataplane.volume.Allocation;
@@ -65,6 +66,14 @@ public sealed interface ForwardReply {
      * no client requests for {@code nanos}.
      */
     record Rest(long nanos) implements ForwardReply {}
+
+    /** The status of a path: the reply to {@code AddPath}, and sent again after every change. */
+    @Internal
+    record PathChanged(long path, PathStatus status) implements ForwardReply {}
+
+    /** The reply to {@code AddPath} if the volume has too many paths. */
+    @Internal
+    record PathRefused(long path) implements ForwardReply {}
 
     /** The session has ended. Unanswered requests get no reply, and their outcome is unknown. */
     record Lost(String reason) implements ForwardReply {}

@@ -1,5 +1,8 @@
 package io.ashlar.dataplane.message;
 
+import io.ashlar.common.api.Internal;
+import java.util.UUID;
+
 /**
  * A request that a server sends to a volume's lease holder on behalf of its own clients. An {@code
  * Open} request begins a session, and every other request must belong to the most recently opened
@@ -50,4 +53,48 @@ public sealed interface ForwardRequest {
 
     /** Queries the block status of a range: which parts hold data. */
     record Survey(long id, long offset, long length) implements ForwardRequest {}
+
+    /**
+     * Registers a path of a multipath host. The lease holder answers with {@code PathChanged} or
+     * {@code PathRefused}.
+     *
+     * @param path a number that is unique within the session
+     * @param claimIfFree whether the path gets the host's claim at once if no path has it
+     */
+    @Internal
+    record AddPath(long path, UUID host, boolean claimIfFree, HostLosses losses)
+            implements ForwardRequest {}
+
+    /** Removes a path, and releases its claim. */
+    @Internal
+    record RemovePath(long path) implements ForwardRequest {}
+
+    /** Requests the host's claim for a path. A {@code PathChanged} grants it. */
+    @Internal
+    record Claim(long path) implements ForwardRequest {}
+
+    /** Reports that the host of a path has received the report of a loss. */
+    @Internal
+    record LossTold(long path, long loss) implements ForwardRequest {}
+
+    /**
+     * A {@code Write}, {@code Zero}, {@code Trim} or {@code Flush} of a multipath host. It fails
+     * with {@code FENCED} unless the claim is valid.
+     */
+    @Internal
+    record Claimed(long claim, ForwardRequest request) implements ForwardRequest {
+
+        /** Checks that the number is positive, and that the request is one of the four. */
+        public Claimed {
+            boolean needsClaim =
+                    request instanceof Write
+                            || request instanceof Zero
+                            || request instanceof Trim
+                            || request instanceof Flush;
+            if (claim < 1 || !needsClaim) {
+                throw new IllegalArgumentException(
+                        "claim " + claim + " on a " + request.getClass().getSimpleName());
+            }
+        }
+    }
 }

@@ -52,6 +52,11 @@ final class OpenLink<S> implements PeerLink<S> {
     }
 
     @Override
+    public boolean grantsClaims() {
+        return version >= WireCodec.CLAIM_VERSION;
+    }
+
+    @Override
     public void close(String reason) {
         owner.close(reason);
     }

@@ -38,6 +38,11 @@ public interface PeerLink<S> {
     /** Returns whether the remote server supports snapshots (wire.md, version 4). */
     boolean keepsSnapshots();
 
+    /** Returns whether the remote server supports claims (wire.md, version 6). */
+    default boolean grantsClaims() {
+        return false;
+    }
+
     /**
      * Closes the link. No more messages are delivered, and {@code down} follows after this call.
      */

@@ -5,6 +5,7 @@ import io.ashlar.dataplane.volume.Allocation;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.ExportInfo;
+import io.ashlar.dataplane.volume.HostPath;
 import io.ashlar.dataplane.volume.Reply;
 import io.netty.channel.EventLoop;
 import java.util.List;
@@ -74,6 +75,12 @@ final class ReadOnlyVolume implements AttachedVolume {
     @Override
     public void arrive(Reply<Done> reply) {
         volume.arrive(reply);
+    }
+
+    /** The path gets its states like any other. It sends no change, so it is never challenged. */
+    @Override
+    public void arrive(HostPath path, Reply<Done> reply) {
+        volume.arrive(path, reply);
     }
 
     @Override

@@ -79,6 +79,12 @@ final class Links {
         return entry == null || entry.link == null || entry.link.keepsSnapshots();
     }
 
+    /** Returns whether the link is up, and the server supports the claims of multipath hosts. */
+    boolean grantsClaims(ServerId server) {
+        ServerLink entry = byServer.get(server);
+        return entry != null && entry.link != null && entry.link.grantsClaims();
+    }
+
     /** Returns the servers to which links are needed, and whether each link is up. */
     Map<ServerId, Boolean> states() {
         Map<ServerId, Boolean> states = new HashMap<>();

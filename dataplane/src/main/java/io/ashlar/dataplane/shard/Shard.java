@@ -286,6 +286,11 @@ public final class Shard implements AutoCloseable {
         public boolean callsRoll(ServerId server) {
             return links.callsRoll(server);
         }
+
+        @Override
+        public boolean grantsClaims(ServerId server) {
+            return links.grantsClaims(server);
+        }
     }
 
     /** Returns the volumes coordinated here that have mirrors joining, leaving or missing. */

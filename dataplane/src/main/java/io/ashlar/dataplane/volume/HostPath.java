@@ -22,6 +22,15 @@ public interface HostPath {
     UUID host();
 
     /**
+     * Returns whether the host cannot have sent any I/O on this path yet. Only such a path may get
+     * the claim without a challenge. It is false for a connection that attaches a second time,
+     * because the host may have abandoned that connection with writes in flight.
+     */
+    default boolean isNew() {
+        return true;
+    }
+
+    /**
      * Asks the host to prove that it has not abandoned this path. {@code answered} runs only for an
      * answer that the host sent after this call. If the host does not answer, the front end must
      * detach. A further call replaces the callback of an unanswered one.

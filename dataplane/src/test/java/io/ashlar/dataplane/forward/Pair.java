@@ -10,6 +10,7 @@ import io.ashlar.dataplane.message.ToHolder;
 import io.ashlar.dataplane.net.PeerLink;
 import io.ashlar.dataplane.net.wire.Identity;
 import io.ashlar.dataplane.net.wire.WireCodec;
+import io.ashlar.dataplane.volume.Admission;
 import io.ashlar.dataplane.volume.Reply;
 import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * A forwarder and a lease holder, with a network that the test controls. Messages wait in two
@@ -29,6 +31,7 @@ final class Pair {
 
     static final VolumeId VOLUME = new VolumeId(7);
     static final ServerId HOLDER = new ServerId("holder");
+    static final int MAX_PATHS = 4;
 
     /** One connection. Its messages in flight are lost with it. */
     final class Link implements PeerLink<FromPeer> {
@@ -105,7 +108,22 @@ final class Pair {
     long losses;
     boolean untold;
     boolean callsRoll = true;
+    boolean grantsClaims = true;
     int looks;
+
+    /** Decides when the volume has settled for a claim. */
+    Consumer<Runnable> settling = Runnable::run;
+
+    ClaimTable claims = newClaims();
+
+    private ClaimTable newClaims() {
+        return new ClaimTable(loop, then -> settling.accept(then), MAX_PATHS);
+    }
+
+    /** Stops the real time, so that only {@link #passTime} advances it. */
+    void freezeTime() {
+        channel.freezeTime();
+    }
 
     private final class Holder implements HostedSessions.Served {
 
@@ -125,10 +143,16 @@ final class Pair {
     }
 
     void serve(Reply<Route> reply) {
+        reply.done(route(false));
+    }
+
+    /** Attaches at the lease holder, for one of its own clients or for a session. */
+    Route route(boolean local) {
         ManualVolume volume = new ManualVolume(loop, content);
         volume.onArrival = settled -> hostedSessions.arrived(VOLUME, settled);
         attachments.add(volume);
-        reply.done(new Route(volume, HOLDER, epoch, losses, untold));
+        Optional<PathRegistry> paths = Optional.of(claims.registry(volume, local));
+        return new Route(volume, HOLDER, epoch, losses, untold, Admission.OPEN, paths);
     }
 
     private final class Wire implements Forwarder.Wire {
@@ -147,6 +171,11 @@ final class Pair {
         public boolean callsRoll(ServerId server) {
             return callsRoll;
         }
+
+        @Override
+        public boolean grantsClaims(ServerId server) {
+            return grantsClaims;
+        }
     }
 
     Link linkUp() {
@@ -159,6 +188,7 @@ final class Pair {
     /** Fences this epoch and starts the next one on the lease holder. */
     void endEpoch() {
         epoch++;
+        claims = newClaims();
         List<ManualVolume> old = List.copyOf(attachments);
         attachments.clear();
         attachments.add(new ManualVolume(loop, content)); // unused, so that a last one exists

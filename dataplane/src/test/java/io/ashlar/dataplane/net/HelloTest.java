@@ -92,6 +92,16 @@ class HelloTest {
     }
 
     @Test
+    void onlyAPeerOfVersionSixIsAskedForClaims() throws Exception {
+        HostPort address = rig.listen(0).address();
+        for (int version = 3; version <= 6; version++) {
+            byte[] hello = Rig.hello(Rig.CLUSTER, Rig.FAR, 1, version, Hello.ROLE_PEER);
+            rig.raw(address).getOutputStream().write(hello);
+            assertEquals(version == 6, rig.far.awaitUp().link().grantsClaims());
+        }
+    }
+
+    @Test
     void refusesAnUnknownRole() throws Exception {
         assertEquals(ErrorCode.INVALID, answer(Rig.hello(Rig.CLUSTER, Rig.FAR, 1, 1, 2)));
     }

@@ -8,12 +8,14 @@ import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Done;
+import io.ashlar.dataplane.volume.HostPath;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,15 +53,28 @@ class ReadOnlyPublicationTest {
     @Test
     void aReadersFlushDoesNotReachTheCoordinator() {
         AttachedVolume coordinator =
-                (AttachedVolume)
-                        Proxy.newProxyInstance(
-                                AttachedVolume.class.getClassLoader(),
-                                new Class<?>[] {AttachedVolume.class},
-                                (_, method, _) -> fail(method.getName() + " was called"));
+                proxy(AttachedVolume.class, (_, method, _) -> fail(method.getName() + " was called"));
         List<Done> replies = new ArrayList<>();
 
         new ReadOnlyVolume(coordinator).flush(Reply.of(replies::add, (_, why) -> fail(why)));
 
         assertEquals(List.of(Done.DONE), replies);
+    }
+
+    @Test
+    void aReadersPathIsRegisteredSoThatItLearnsItsStateAndTheSize() {
+        List<Object> passed = new ArrayList<>();
+        AttachedVolume coordinator =
+                proxy(AttachedVolume.class, (_, _, arguments) -> passed.add(arguments[0]));
+        HostPath path = proxy(HostPath.class, (_, method, _) -> fail(method.getName()));
+
+        new ReadOnlyVolume(coordinator).arrive(path, Reply.of(_ -> {}, (_, why) -> fail(why)));
+
+        assertSame(path, passed.getFirst());
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(
+                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 }

@@ -38,6 +38,12 @@ final class ForwardingBugs {
     private static long id(ForwardRequest request) {
         return switch (request) {
             case ForwardRequest.Open _, ForwardRequest.Leave _, ForwardRequest.Counted _ -> 0;
+            case ForwardRequest.AddPath _,
+                    ForwardRequest.RemovePath _,
+                    ForwardRequest.Claim _,
+                    ForwardRequest.LossTold _ ->
+                    0;
+            case ForwardRequest.Claimed claimed -> id(claimed.request());
             case ForwardRequest.Arrive arrive -> arrive.id();
             case ForwardRequest.Read read -> read.id();
             case ForwardRequest.Write write -> write.id();
@@ -133,7 +139,14 @@ final class ForwardingBugs {
             boolean untold =
                     found.untold()
                             && told.add(new Loss(to.frontEnd(), to.volume(), found.losses()));
-            return new Route(found.volume(), found.server(), found.epoch(), found.losses(), untold);
+            return new Route(
+                    found.volume(),
+                    found.server(),
+                    found.epoch(),
+                    found.losses(),
+                    untold,
+                    found.admission(),
+                    found.paths());
         }
     }
 }

@@ -5,6 +5,8 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.message.ForwardReply;
 import io.ashlar.dataplane.message.FromHolder;
+import io.ashlar.dataplane.message.HostLosses;
+import io.ashlar.dataplane.message.PathStatus;
 import io.ashlar.dataplane.message.RaggedBytes;
 import io.ashlar.dataplane.volume.Admission;
 import io.ashlar.dataplane.volume.Allocation;
@@ -41,6 +43,15 @@ final class ForwardReplyCodec {
             case ForwardReply.RollCall() -> begin(out, from, FrameType.FORWARD_ROLL_CALL, 0);
             case ForwardReply.Rest(long nanos) ->
                     begin(out, from, FrameType.FORWARD_REST, 0).i64(nanos);
+            case ForwardReply.PathChanged(long path, PathStatus status) ->
+                    begin(out, from, FrameType.FORWARD_PATH_CHANGED, path)
+                            .i64(status.claim())
+                            .i64(status.losses().due())
+                            .i64(status.losses().told())
+                            .u8(status.optimized() ? 1 : 0)
+                            .zeros(7);
+            case ForwardReply.PathRefused(long path) ->
+                    begin(out, from, FrameType.FORWARD_PATH_REFUSED, path);
             case ForwardReply.Lost(String reason) ->
                     ReplyCodec.putFailure(
                             begin(out, from, FrameType.FORWARD_LOST, 0),
@@ -118,8 +129,21 @@ final class ForwardReplyCodec {
             case FORWARD_LOST -> takeLost(body);
             case FORWARD_ROLL_CALL -> new ForwardReply.RollCall();
             case FORWARD_REST -> new ForwardReply.Rest(body.i64());
+            case FORWARD_PATH_CHANGED -> new ForwardReply.PathChanged(id, takeStatus(body));
+            case FORWARD_PATH_REFUSED -> new ForwardReply.PathRefused(id);
             default -> throw new IllegalArgumentException("not a reply to forwarded I/O");
         };
+    }
+
+    private static PathStatus takeStatus(BodyReader body) {
+        long claim = body.i64();
+        if (claim < 0) {
+            throw new IllegalArgumentException("claim " + claim);
+        }
+        HostLosses losses = new HostLosses(body.i64(), body.i64());
+        boolean optimized = body.bool();
+        body.zeros(7);
+        return new PathStatus(claim, optimized, losses);
     }
 
     private static ForwardReply takeData(long id, BodyReader body) {

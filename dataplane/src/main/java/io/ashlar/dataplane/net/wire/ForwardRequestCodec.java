@@ -3,8 +3,10 @@ package io.ashlar.dataplane.net.wire;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.message.ForwardRequest;
+import io.ashlar.dataplane.message.HostLosses;
 import io.ashlar.dataplane.message.RaggedBytes;
 import io.ashlar.dataplane.message.ToHolder;
+import java.util.UUID;
 
 /** Encodes and decodes forwarded client requests (wire.md, "Forwarding"). */
 final class ForwardRequestCodec {
@@ -12,7 +14,26 @@ final class ForwardRequestCodec {
     private ForwardRequestCodec() {}
 
     static void encode(ToHolder to, FrameWriter out) {
-        switch (to.request()) {
+        encode(to, to.request(), out);
+    }
+
+    private static void encode(ToHolder to, ForwardRequest request, FrameWriter out) {
+        switch (request) {
+            case ForwardRequest.Claimed(long claim, ForwardRequest change) -> {
+                encode(to, change, out);
+                out.i64(claim);
+            }
+            case ForwardRequest.AddPath add -> {
+                LabelCodec.putUuid(
+                        begin(out, to, FrameType.FORWARD_ADD_PATH, add.path()), add.host());
+                out.i64(add.losses().due()).i64(add.losses().told());
+                out.u8(add.claimIfFree() ? 1 : 0).zeros(7);
+            }
+            case ForwardRequest.RemovePath(long path) ->
+                    begin(out, to, FrameType.FORWARD_REMOVE_PATH, path);
+            case ForwardRequest.Claim(long path) -> begin(out, to, FrameType.FORWARD_CLAIM, path);
+            case ForwardRequest.LossTold(long path, long loss) ->
+                    begin(out, to, FrameType.FORWARD_LOSS_TOLD, path).i64(loss);
             case ForwardRequest.Open() -> begin(out, to, FrameType.FORWARD_OPEN, 0);
             case ForwardRequest.Leave() -> begin(out, to, FrameType.FORWARD_LEAVE, 0);
             case ForwardRequest.Arrive(long id) -> begin(out, to, FrameType.FORWARD_ARRIVE, id);
@@ -55,6 +76,9 @@ final class ForwardRequestCodec {
 
     static ToHolder decode(FrameHeader header, BodyReader body) {
         ForwardRequest request = take(header, body);
+        if (body.hasMore()) {
+            request = new ForwardRequest.Claimed(body.i64(), request);
+        }
         return new ToHolder(new VolumeId(header.mirror()), header.epoch(), header.conn(), request);
     }
 
@@ -75,8 +99,20 @@ final class ForwardRequestCodec {
             case FORWARD_FLUSH -> new ForwardRequest.Flush(id);
             case FORWARD_SURVEY ->
                     new ForwardRequest.Survey(id, takeOffset(body), takeLength(body));
+            case FORWARD_ADD_PATH -> takeAddPath(id, body);
+            case FORWARD_REMOVE_PATH -> new ForwardRequest.RemovePath(id);
+            case FORWARD_CLAIM -> new ForwardRequest.Claim(id);
+            case FORWARD_LOSS_TOLD -> new ForwardRequest.LossTold(id, body.i64());
             default -> throw new IllegalArgumentException("not a forwarded request");
         };
+    }
+
+    private static ForwardRequest takeAddPath(long path, BodyReader body) {
+        UUID host = LabelCodec.takeUuid(body);
+        HostLosses losses = new HostLosses(body.i64(), body.i64());
+        boolean claimIfFree = body.bool();
+        body.zeros(7);
+        return new ForwardRequest.AddPath(path, host, claimIfFree, losses);
     }
 
     private static ForwardRequest takeRead(long id, BodyReader body) {

@@ -59,6 +59,10 @@ public enum FrameType {
     FORWARD_LEAVE(0x87),
     FORWARD_ARRIVE(0x88),
     FORWARD_COUNTED(0x89),
+    FORWARD_ADD_PATH(0x8A),
+    FORWARD_REMOVE_PATH(0x8B),
+    FORWARD_CLAIM(0x8C),
+    FORWARD_LOSS_TOLD(0x8D),
 
     FORWARD_OPENED(0xC0),
     FORWARD_DATA(0xC1),
@@ -68,7 +72,9 @@ public enum FrameType {
     FORWARD_REFUSED(0xC5),
     FORWARD_LOST(0xC6),
     FORWARD_ROLL_CALL(0xC7),
-    FORWARD_REST(0xC8);
+    FORWARD_REST(0xC8),
+    FORWARD_PATH_CHANGED(0xC9),
+    FORWARD_PATH_REFUSED(0xCA);
 
     private static final FrameType[] BY_NUMBER = new FrameType[256];
 

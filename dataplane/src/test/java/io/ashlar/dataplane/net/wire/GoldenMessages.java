@@ -23,8 +23,10 @@ import io.ashlar.dataplane.message.ForwardReply;
 import io.ashlar.dataplane.message.ForwardRequest;
 import io.ashlar.dataplane.message.FromHolder;
 import io.ashlar.dataplane.message.FromMirror;
+import io.ashlar.dataplane.message.HostLosses;
 import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
+import io.ashlar.dataplane.message.PathStatus;
 import io.ashlar.dataplane.message.RaggedBytes;
 import io.ashlar.dataplane.message.ToHolder;
 import io.ashlar.dataplane.message.ToMirror;
@@ -39,6 +41,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /** The values that the golden frames hold. Never changed; new kinds are added. */
@@ -144,8 +148,30 @@ final class GoldenMessages {
                             fenceOfClone(
                                     "fence-clone-cut",
                                     LINEAGE.withOriginCut(4, new Position(5, 6))));
+            case 6 -> claims();
             default -> throw new IllegalArgumentException("no version " + version);
         };
+    }
+
+    private static List<Golden> claims() {
+        HostLosses losses = new HostLosses(62, 61);
+        Map<String, Object> all = new LinkedHashMap<>();
+        all.put("add-path", to(new ForwardRequest.AddPath(63, new UUID(64, 65), true, losses)));
+        all.put("remove-path", to(new ForwardRequest.RemovePath(66)));
+        all.put("claim", to(new ForwardRequest.Claim(67)));
+        all.put("loss-told", to(new ForwardRequest.LossTold(68, 69)));
+        for (ForwardRequest request : forwardRequests().toList()) {
+            if (Set.of("write", "zero", "trim", "flush").contains(name(request))) {
+                all.put(name(request) + "-claimed", to(new ForwardRequest.Claimed(70, request)));
+            }
+        }
+        all.put(
+                "path-changed",
+                from(new ForwardReply.PathChanged(71, new PathStatus(72, true, losses))));
+        all.put("path-refused", from(new ForwardReply.PathRefused(73)));
+        return all.entrySet().stream()
+                .map(e -> new Golden(6, "forward-" + e.getKey(), e.getValue()))
+                .toList();
     }
 
     private static Golden fenceOfClone(String name, Lineage lineage) {

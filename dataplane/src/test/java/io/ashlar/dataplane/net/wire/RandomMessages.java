@@ -23,8 +23,10 @@ import io.ashlar.dataplane.message.ForwardRequest;
 import io.ashlar.dataplane.message.FromHolder;
 import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.FromPeer;
+import io.ashlar.dataplane.message.HostLosses;
 import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
+import io.ashlar.dataplane.message.PathStatus;
 import io.ashlar.dataplane.message.RaggedBytes;
 import io.ashlar.dataplane.message.ToHolder;
 import io.ashlar.dataplane.message.ToMirror;
@@ -91,6 +93,19 @@ public final class RandomMessages {
                                 random.nextBoolean())),
                 to(new ForwardRequest.Trim(number(), place(), positive(), random.nextBoolean())),
                 to(new ForwardRequest.Flush(number())),
+                to(
+                        new ForwardRequest.AddPath(
+                                number(),
+                                new UUID(random.nextLong(), random.nextLong()),
+                                random.nextBoolean(),
+                                new HostLosses(number(), number()))),
+                to(new ForwardRequest.RemovePath(number())),
+                to(new ForwardRequest.Claim(number())),
+                to(new ForwardRequest.LossTold(number(), number())),
+                to(
+                        new ForwardRequest.Claimed(
+                                positive(),
+                                new ForwardRequest.Write(number(), ragged(), random.nextBoolean()))),
                 to(new ForwardRequest.Survey(number(), place(), positive())));
     }
 
@@ -116,6 +131,14 @@ public final class RandomMessages {
                 from(new MirrorReply.Failed(code(), "Gerät " + number() + " voll")),
                 from(new ForwardReply.Opened(number(), number(), random.nextBoolean())),
                 from(new ForwardReply.RollCall()),
+                from(
+                        new ForwardReply.PathChanged(
+                                number(),
+                                new PathStatus(
+                                        positive(),
+                                        random.nextBoolean(),
+                                        new HostLosses(number(), number())))),
+                from(new ForwardReply.PathRefused(number())),
                 from(new ForwardReply.Rest(random.nextLong())),
                 from(new ForwardReply.Refused(code(), "kein Halter " + number())),
                 from(new ForwardReply.Data(number(), ragged())),

@@ -1,0 +1,71 @@
+package io.ashlar.dataplane.forward;
+
+import io.ashlar.dataplane.volume.Done;
+import io.ashlar.dataplane.volume.HostPath;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/** A host's path with its attachment. It answers a challenge only on command. */
+final class ManualPath implements HostPath {
+
+    final FailoverVolume volume;
+    final List<State> states = new ArrayList<>();
+    final Pair.Got<Done> arrival = new Pair.Got<>();
+    private final UUID host;
+    private final boolean isNew;
+    private Optional<Runnable> challenge = Optional.empty();
+    int challenges;
+
+    ManualPath(FailoverVolume volume, UUID host, boolean isNew) {
+        this.volume = volume;
+        this.host = host;
+        this.isNew = isNew;
+    }
+
+    @Override
+    public UUID host() {
+        return host;
+    }
+
+    @Override
+    public boolean isNew() {
+        return isNew;
+    }
+
+    @Override
+    public void challenge(Runnable answered) {
+        challenges++;
+        challenge = Optional.of(answered);
+    }
+
+    @Override
+    public void changed(State state) {
+        states.add(state);
+    }
+
+    State state() {
+        return states.getLast();
+    }
+
+    /** Answers the latest challenge, which must exist. */
+    void answer() {
+        Runnable answered = challenge.orElseThrow();
+        challenge = Optional.empty();
+        answered.run();
+    }
+
+    /** Writes the volume's first byte. */
+    Pair.Got<Done> write(int value) {
+        Pair.Got<Done> got = new Pair.Got<>();
+        volume.write(0, new byte[] {(byte) value}, false, got);
+        return got;
+    }
+
+    Pair.Got<Done> flush() {
+        Pair.Got<Done> got = new Pair.Got<>();
+        volume.flush(got);
+        return got;
+    }
+}
