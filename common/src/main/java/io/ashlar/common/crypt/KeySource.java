@@ -1,5 +1,6 @@
 package io.ashlar.common.crypt;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.TextFile;
 import io.ashlar.common.error.ErrorCode;
@@ -17,10 +18,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Obtains the text of the master keys from a private file, or from a script that prints it. A
+ * Obtains the text of keys or secrets from a private file, or from a script that prints it. A
  * script can query a key management service, so that the keys are never on disk.
  */
-final class KeySource {
+@Internal
+public final class KeySource {
 
     private static final int MAX_BYTES = 1 << 20;
 
@@ -32,7 +34,7 @@ final class KeySource {
      * @param timeout the time limit for a script
      * @throws StorageException {@code INVALID}, naming the file
      */
-    static TextFile read(Path path, Duration timeout) {
+    public static TextFile read(Path path, Duration timeout) {
         TextFile file = TextFile.read(path);
         Set<PosixFilePermission> allowed = permissions(path);
         if (!file.lines().getFirst().startsWith("#!")) {

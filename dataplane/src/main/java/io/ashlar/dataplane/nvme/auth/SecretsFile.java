@@ -1,0 +1,116 @@
+package io.ashlar.dataplane.nvme.auth;
+
+import io.ashlar.common.config.Reloadable;
+import io.ashlar.common.config.TextFile;
+import io.ashlar.common.crypt.KeySource;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Host secrets that are loaded from a file and can be reloaded. Thread-safe.
+ *
+ * <pre>
+ * # host                   its secret      the controller's secret (optional)
+ * nqn.2026-01.com.example  DHHC-1:01:...:  DHHC-1:01:...:
+ * </pre>
+ *
+ * <p>A host may have two lines, so that its secret can be replaced without an outage. Errors never
+ * quote a line, because any word of it may be a misplaced secret.
+ */
+public final class SecretsFile implements HostSecrets, Reloadable {
+
+    /** Discovery is open to all, because nvme-cli gives a discovery controller no secret. */
+    private static final String DISCOVERY_NQN = "nqn.2014-08.org.nvmexpress.discovery";
+
+    private static final int MAX_LINES_PER_HOST = 2;
+    private static final Duration SCRIPT_TIMEOUT = Duration.ofSeconds(30);
+    private static final Pattern COMMENT = Pattern.compile("(^| )#.*");
+    private static final Pattern SPACES = Pattern.compile(" +");
+    private static final Pattern NQN = Pattern.compile("nqn\\.(?!.*DHHC-1:).{1,219}");
+
+    private final Path path;
+    private final boolean required;
+    private final SecureRandom random = new SecureRandom();
+    private volatile Map<String, List<Credentials>> hosts;
+
+    private SecretsFile(Path path, boolean required) {
+        this.path = path;
+        this.required = required;
+        this.hosts = read(path);
+    }
+
+    /**
+     * Reads a file, or runs it if it is a script.
+     *
+     * @param required whether hosts without a line are refused; otherwise they need no secret
+     * @throws io.ashlar.common.error.StorageException {@code INVALID} naming the file and the line
+     */
+    public static SecretsFile open(Path path, boolean required) {
+        return new SecretsFile(path, required);
+    }
+
+    private static Map<String, List<Credentials>> read(Path path) {
+        TextFile file = KeySource.read(path, SCRIPT_TIMEOUT);
+        Map<String, List<Credentials>> hosts = new HashMap<>();
+        for (int number = 1; number <= file.lines().size(); number++) {
+            String line = COMMENT.matcher(file.lines().get(number - 1)).replaceFirst("").strip();
+            if (line.isEmpty()) {
+                continue;
+            }
+            String[] words = SPACES.split(line, -1);
+            if (words.length < 2 || words.length > 3 || !NQN.matcher(words[0]).matches()) {
+                throw file.wrong(number, "is not 'HOST-NQN SECRET [CONTROLLER-SECRET]'");
+            }
+            List<Credentials> known = hosts.computeIfAbsent(words[0], _ -> new ArrayList<>());
+            if (known.size() == MAX_LINES_PER_HOST) {
+                throw file.wrong(number, "is the third for its host; at most two are allowed");
+            }
+            known.add(
+                    new Credentials(
+                            secret(file, number, "host", words[1]),
+                            words.length == 3
+                                    ? Optional.of(secret(file, number, "controller", words[2]))
+                                    : Optional.empty()));
+        }
+        return hosts;
+    }
+
+    private static Secret secret(TextFile file, int line, String owner, String text) {
+        try {
+            return Secret.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw file.wrong(line, "has a " + owner + " secret that " + e.getMessage());
+        }
+    }
+
+    @Override
+    public Optional<Authentication> begin(String hostNqn, String subsystemNqn) {
+        if (subsystemNqn.equals(DISCOVERY_NQN) || (!required && !hosts.containsKey(hostNqn))) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new DhHmacChap(
+                        hostNqn,
+                        subsystemNqn,
+                        () -> hosts.getOrDefault(hostNqn, List.of()),
+                        random));
+    }
+
+    @Override
+    public String readAgain() {
+        hosts = read(path);
+        return "the secrets of " + hosts.size() + " NVMe hosts in " + path;
+    }
+
+    @Override
+    public String toString() {
+        return path.toString();
+    }
+}

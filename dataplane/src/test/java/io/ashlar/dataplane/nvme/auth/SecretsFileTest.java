@@ -1,0 +1,135 @@
+package io.ashlar.dataplane.nvme.auth;
+
+import static io.ashlar.dataplane.nvme.auth.ChapHost.NQN;
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.error.StorageException;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks the parsing and reloading of the secrets file, and which hosts must authenticate. */
+class SecretsFileTest {
+
+    private static final String SUBSYSTEM = "nqn.2026-12.io.ashlar:subsystem";
+
+    /** The example of the NVMe Base Specification. */
+    private static final String OLD = "DHHC-1:00:ia6zGodOr4SEG0Zzaw398rpY0wqipUWj4jWjUh4HWUz6aQ2n:";
+
+    private static final String NEW = ChapHost.secret(2, 48, 1);
+    private static final String CONTROLLER = ChapHost.secret(3, 64, 2);
+
+    private final Path path;
+
+    SecretsFileTest(@TempDir Path folder) {
+        path = folder.resolve("secrets");
+    }
+
+    private Path write(String text, Charset charset) throws IOException {
+        Files.writeString(path, text, charset);
+        return Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));
+    }
+
+    private SecretsFile open(String text, boolean required) throws IOException {
+        return SecretsFile.open(write(text, UTF_8), required);
+    }
+
+    private static boolean accepts(HostSecrets secrets, String secret, String controllerSecret) {
+        return new ChapHost(SUBSYSTEM, secret, controllerSecret)
+                .authenticate(secrets.begin(NQN, SUBSYSTEM).orElseThrow(), ChapHost.negotiate());
+    }
+
+    @Test
+    void readsCommentsAndEveryEncoding() throws IOException {
+        String text = "# hosts\r\n\r\n  %s\t%s  %s # db\r\n".formatted(NQN, OLD, CONTROLLER);
+        for (Charset charset : List.of(UTF_8, UTF_16LE, UTF_16BE)) {
+            for (String mark : List.of("", "\uFEFF")) {
+                SecretsFile file = SecretsFile.open(write(mark + text, charset), false);
+                assertTrue(accepts(file, OLD, CONTROLLER), charset.name());
+            }
+        }
+    }
+
+    @Test
+    void namesTheLineOfAnErrorButNoSecret() {
+        for (String line :
+                List.of(
+                        NQN,
+                        OLD + " " + NQN,
+                        NQN + OLD + " " + NEW,
+                        NQN + " " + OLD + " " + NEW + " " + NEW,
+                        NQN + " " + OLD.replace("ia6z", "ia6y"),
+                        NQN + " " + OLD.replace(":00:", ":04:"),
+                        NQN + " " + OLD.replace("2n:", ":"),
+                        NQN + " " + NEW + " " + OLD.replace("2n:", "2n"))) {
+            StorageException error =
+                    assertThrows(StorageException.class, () -> open("#\n" + line, false), line);
+            String message = String.valueOf(error.getMessage());
+            assertTrue(message.startsWith(path + ": line 2 "), message);
+            assertFalse(message.contains("GodOr4") || message.contains(NEW), message);
+        }
+    }
+
+    @Test
+    void refusesAFileThatEverybodyCanRead() throws IOException {
+        write(NQN + " " + OLD, UTF_8);
+        Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-r--r--"));
+        assertThrows(StorageException.class, () -> SecretsFile.open(path, false));
+    }
+
+    @Test
+    void admitsAHostWithoutALineUnlessAuthenticationIsRequired() throws IOException {
+        String other = NQN + "2 " + OLD;
+        assertEquals(Optional.empty(), open(other, false).begin(NQN, SUBSYSTEM));
+        assertFalse(accepts(open(other, true), OLD, ""));
+    }
+
+    @Test
+    void leavesDiscoveryOpen() throws IOException {
+        assertEquals(
+                Optional.empty(),
+                open(NQN + " " + OLD, true).begin(NQN, "nqn.2014-08.org.nvmexpress.discovery"));
+    }
+
+    @Test
+    void acceptsTwoSecretsOfAHostButNotThree() throws IOException {
+        String two = "%s %s\n%s %s %s\n".formatted(NQN, OLD, NQN, NEW, CONTROLLER);
+        SecretsFile file = open(two, false);
+        assertTrue(accepts(file, OLD, ""));
+        assertTrue(accepts(file, NEW, CONTROLLER));
+        assertFalse(accepts(file, OLD, CONTROLLER));
+        assertThrows(StorageException.class, () -> open(two + NQN + " " + OLD, false));
+    }
+
+    @Test
+    void reauthenticatesWithTheReloadedSecret() throws IOException {
+        SecretsFile file = open(NQN + " " + OLD, false);
+        Authentication queue = file.begin(NQN, SUBSYSTEM).orElseThrow();
+        assertTrue(new ChapHost(SUBSYSTEM, OLD, "").authenticate(queue, ChapHost.negotiate()));
+        write(NQN + " " + NEW, UTF_8);
+        assertEquals("the secrets of 1 NVMe hosts in " + path, file.readAgain());
+        assertTrue(new ChapHost(SUBSYSTEM, NEW, "").authenticate(queue, ChapHost.negotiate()));
+        assertFalse(accepts(file, OLD, ""));
+    }
+
+    @Test
+    void keepsTheOldSecretsIfTheFileIsBroken() throws IOException {
+        SecretsFile file = open(NQN + " " + OLD, false);
+        write(NQN + " " + NEW + "\nbroken", UTF_8);
+        assertThrows(StorageException.class, file::readAgain);
+        assertTrue(accepts(file, OLD, ""));
+        assertFalse(accepts(file, NEW, ""));
+    }
+}
