@@ -29,6 +29,7 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
     private final ControllerLogs logs;
     private final PathAttachment path;
     private final Timeout challenge = new Timeout();
+    private final Timeout shutdown = new Timeout();
     private NamespaceInfo namespace;
     private Optional<IoQueue> io = Optional.empty();
     private boolean closed;
@@ -95,13 +96,13 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
     }
 
     /**
-     * A host closes its I/O queue before it shuts a controller down, so the admin queue stays open
-     * for a while. It can no longer be used for I/O, and is closed in case the host has not noticed.
+     * A host closes its I/O queue before it shuts a controller down. The admin queue therefore
+     * stays open for a moment, but the controller has already detached.
      */
     private void ioClosed() {
         stopped();
         if (!closed) {
-            challenge.start(loop, context.limits().challengeTime(), admin::close);
+            shutdown.start(loop, context.limits().challengeTime(), admin::close);
         }
     }
 
@@ -187,6 +188,7 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
         if (!closed) {
             closed = true;
             challenge.cancel();
+            shutdown.cancel();
             context.controllers().remove(connect.subsystemNqn(), id);
             stopped();
             admin.closeWhenSent();

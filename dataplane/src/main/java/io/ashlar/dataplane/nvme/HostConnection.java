@@ -166,7 +166,7 @@ final class HostConnection extends ChannelInboundHandlerAdapter {
             channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
             Future<?> timeout =
                     channel.eventLoop()
-                            .schedule(this::close, CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+                            .schedule(this::closeChannel, CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
             channel.closeFuture().addListener(_ -> timeout.cancel(false));
         }
     }
@@ -175,8 +175,8 @@ final class HostConnection extends ChannelInboundHandlerAdapter {
     void drop(String why) {
         if (!closed) {
             logDrop(why);
+            close();
         }
-        close();
     }
 
     private void logDrop(String why) {
@@ -186,7 +186,13 @@ final class HostConnection extends ChannelInboundHandlerAdapter {
 
     /** Closes the connection at once. None of its remaining commands is executed. */
     void close() {
-        end();
+        if (!closed) {
+            end();
+            closeChannel();
+        }
+    }
+
+    private void closeChannel() {
         var _ = channel.close();
     }
 
@@ -234,7 +240,8 @@ final class HostConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof ServerClosing || event instanceof ChannelInputShutdownEvent) {
-            close();
+            end();
+            closeChannel();
         }
     }
 
@@ -245,6 +252,7 @@ final class HostConnection extends ChannelInboundHandlerAdapter {
         } else {
             LOG.error("the NVMe connection from {} is closed after an unexpected failure", address, cause);
         }
-        close();
+        end();
+        closeChannel();
     }
 }

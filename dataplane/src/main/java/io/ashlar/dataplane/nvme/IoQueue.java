@@ -297,7 +297,7 @@ final class IoQueue implements HostConnection.Phase, ConnectionFlow.Requests, By
 
     @Override
     public boolean stalled(long nowNanos, long stallNanos) {
-        window.retrySuspend();
+        window.retrySuspend(); // this check runs whenever another connection needs the budget
         incoming.moved(connection.receivedBytes() - checkedBytes);
         checkedBytes = connection.receivedBytes();
         boolean sendsNone = incoming.stalled(!receiving.isEmpty(), nowNanos, stallNanos);

@@ -5,9 +5,11 @@ import io.ashlar.dataplane.volume.Allocation;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.ExportInfo;
+import io.ashlar.dataplane.volume.HostPath;
 import io.ashlar.dataplane.volume.Reply;
 import io.netty.channel.EventLoop;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -44,6 +46,7 @@ public final class MemoryVolume implements AttachedVolume {
     private final EventLoop loop;
     private Runnable lost = () -> {};
     private Runnable look = () -> {};
+    private Optional<HostPath> path = Optional.empty();
 
     public MemoryVolume(String name, MemoryDisk disk, Steering steering, EventLoop loop) {
         this.name = name;
@@ -94,6 +97,19 @@ public final class MemoryVolume implements AttachedVolume {
     @Override
     public void allocation(long offset, long length, Reply<List<Allocation>> reply) {
         request(offset, length, reply, () -> disk.allocation(offset, length));
+    }
+
+    @Override
+    public void arrive(HostPath arriving, Reply<Done> reply) {
+        onLoop();
+        path = Optional.of(arriving);
+        AttachedVolume.super.arrive(arriving, reply);
+    }
+
+    /** Returns the path of a multipath host. */
+    public HostPath path() {
+        onLoop();
+        return path.orElseThrow();
     }
 
     @Override

@@ -1,0 +1,144 @@
+package io.ashlar.dataplane.nvme;
+
+import static io.ashlar.dataplane.nvme.HostPdus.READ;
+import static io.ashlar.dataplane.nvme.HostPdus.WRITE;
+import static io.ashlar.dataplane.nvme.HostPdus.entry;
+import static io.ashlar.dataplane.nvme.HostPdus.io;
+import static io.ashlar.dataplane.nvme.HostPdus.log;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.dataplane.Await;
+import io.ashlar.dataplane.nbd.NbdLimits;
+import io.ashlar.dataplane.nvme.auth.HostSecrets;
+import io.ashlar.dataplane.volume.HostPath;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** How a controller reports its path, and challenges its host, over real sockets. */
+final class PathAttachmentTest {
+
+    private static final long ANA_CHANGED = 0x0c0302;
+    private static final int INACCESSIBLE = 0x302;
+    private static final Duration NEVER = Duration.ofHours(1);
+    private static final Duration SOON = Duration.ofMillis(1);
+
+    @AutoClose private NvmeTestServer server = new NvmeTestServer(HostSecrets.NONE);
+    private NvmeTestServer.Volume volume = server.add(1 << 20);
+
+    private void restartWith(Duration challengeTime, Duration noRouteTime) {
+        server.close();
+        NvmeLimits limits = new NvmeLimits(8, 8, NEVER, challengeTime, noRouteTime, SOON, NEVER);
+        server = new NvmeTestServer(HostSecrets.NONE, limits, NbdLimits.standard().inFlight());
+        volume = server.add(1 << 20);
+    }
+
+    private void onPath(Consumer<HostPath> action) {
+        volume.loop().submit(() -> action.accept(volume.attached().getLast().path())).syncUninterruptibly();
+    }
+
+    @Test
+    void announcesStateAndSize() throws IOException {
+        try (RawHost host = new RawHost(server, volume, false)) {
+            onPath(path -> path.changed(HostPath.State.NON_OPTIMIZED));
+            assertEquals(ANA_CHANGED, host.nextEvent());
+            assertEquals(2, host.anaState());
+
+            volume.disk().resize(2 << 20);
+            onPath(path -> path.changed(HostPath.State.NON_OPTIMIZED));
+            assertEquals(0x040002, host.nextEvent());
+            assertEquals(1, host.admin.call(log(0x04, 0, 4096)).data().getInt(0));
+            assertEquals(4096, host.identify(0).getLong(0));
+        }
+    }
+
+    @Test
+    void onlyARequestThatFollowsTheChallengesEventAnswersIt() throws IOException {
+        AtomicBoolean answered = new AtomicBoolean();
+        try (RawHost host = new RawHost(server, volume, false)) {
+            onPath(path -> path.challenge(() -> answered.set(true)));
+            assertEquals(ANA_CHANGED, host.nextEvent());
+            assertFalse(answered.get(), "this request may have been sent before the challenge");
+
+            onPath(path -> path.challenge(() -> answered.set(true)));
+            assertEquals(ANA_CHANGED, host.nextEvent());
+            assertFalse(answered.get(), "this request only follows the earlier challenge");
+
+            host.requestEvent();
+            assertTrue(answered.get());
+            assertEquals(0x4105, host.admin.call(entry(0x0c, 30, 0, 0)).status());
+        }
+    }
+
+    @Test
+    void anUnansweredChallengeEndsTheController() throws IOException {
+        restartWith(SOON, NEVER);
+        AtomicBoolean answered = new AtomicBoolean();
+        try (RawHost host = new RawHost(server, volume, false)) {
+            onPath(path -> path.challenge(() -> answered.set(true)));
+            host.io.assertClosed();
+            host.admin.assertClosed();
+            assertEquals(0, volume.steering().attachments.get());
+            assertFalse(answered.get());
+        }
+    }
+
+    @Test
+    void aPathWithoutARouteFailsItsCommandsAfterItHasDetached() throws IOException {
+        restartWith(NEVER, SOON);
+        Queue<Runnable> replies = new ConcurrentLinkedQueue<>();
+        try (RawHost host = new RawHost(server, volume, false)) {
+            server.failure = Optional.of(ErrorCode.UNAVAILABLE);
+            volume.steering().replies = replies::add;
+            host.io.send(host.io.pdus.capsule(io(WRITE, 1, 0, 1), new byte[512]));
+            Await.until(() -> replies.size() == 1);
+
+            onPath(path -> path.changed(HostPath.State.NO_ROUTE));
+            assertEquals(INACCESSIBLE, host.io.response().status());
+            assertEquals(0, volume.steering().attachments.get());
+            assertEquals(3, host.anaState());
+            assertEquals(1, server.counter("nvme.paths.inaccessible"));
+
+            volume.loop().submit(replies.remove()).syncUninterruptibly();
+            RawQueue.Response next = host.io.call(io(READ, 2, 0, 1));
+            assertEquals(List.of(2, INACCESSIBLE), List.of(next.id(), next.status()), "no second reply");
+        }
+        Await.until(() -> server.counter("nvme.paths.inaccessible") == 0);
+    }
+
+    @Test
+    void aPathThatIsAttachedAgainExecutesNothingUntilTheHostHasAnswered() throws IOException {
+        try (RawHost host = new RawHost(server, volume, false)) {
+            volume.attached().getLast().lose();
+            Await.until(() -> server.metrics.registry().meter("nvme.challenges").getCount() == 1);
+
+            assertEquals(INACCESSIBLE, host.io.call(io(WRITE, 1, 0, 1), new byte[512]).status());
+            assertEquals(0, volume.steering().requests.get());
+
+            assertEquals(ANA_CHANGED, host.nextEvent());
+            assertEquals(ANA_CHANGED, host.nextEvent());
+            assertEquals(1, host.anaState());
+            assertEquals(0, host.io.call(io(WRITE, 1, 0, 1), new byte[512]).status());
+        }
+    }
+
+    @Test
+    void theControllerEndsWithItsPublication() throws IOException {
+        try (RawHost host = new RawHost(server, volume, false)) {
+            server.failure = Optional.of(ErrorCode.FENCED);
+            volume.attached().getLast().lose();
+            host.io.assertClosed();
+            host.admin.assertClosed();
+        }
+    }
+}
