@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /** The attachment of a client with a read-only publication. Runs on the volume's loop. */
-final class ReadOnlyVolume implements AttachedVolume {
+class ReadOnlyVolume implements AttachedVolume {
 
     private final AttachedVolume volume;
 

@@ -36,6 +36,7 @@ import java.util.function.Supplier;
  * @param inlineIo whether event loops may do small device writes on their own threads
  * @param leaseFollowDelay how long all clients of a volume must be attached through one other
  *     server before its lease is handed to that server, at most a day; zero for never
+ * @param nvme the listener for NVMe hosts; empty for none
  */
 public record ServerConfig(
         ServerId server,
@@ -56,7 +57,8 @@ public record ServerConfig(
         Advertised advertised,
         boolean directWrites,
         boolean inlineIo,
-        Duration leaseFollowDelay) {
+        Duration leaseFollowDelay,
+        Optional<NvmeConfig> nvme) {
 
     /** The default resync bandwidth: 512 MiB/s. */
     public static final long DEFAULT_RESYNC = 512L << 20;
@@ -69,6 +71,30 @@ public record ServerConfig(
 
     /** The default time after which a lease follows its clients. */
     public static final Duration DEFAULT_LEASE_FOLLOW_DELAY = Duration.ofSeconds(30);
+
+    /** Creates a configuration without NVMe. */
+    public ServerConfig(
+        ServerId server,
+        String zone,
+        Path directory,
+        List<OneDevice> devices,
+        String metadata,
+        HostPort peer,
+        HostPort nbd,
+        List<HostPort> nbdAlso,
+        Optional<Path> nbdSocket,
+        int shards,
+        Timing timing,
+        long resyncBytesPerSecond,
+        Scrub scrub,
+        Security security,
+        long mapBytes,
+        Advertised advertised,
+        boolean directWrites,
+        boolean inlineIo,
+        Duration leaseFollowDelay) {
+        this(server, zone, directory, devices, metadata, peer, nbd, nbdAlso, nbdSocket, shards, timing, resyncBytesPerSecond, scrub, security, mapBytes, advertised, directWrites, inlineIo, leaseFollowDelay, Optional.empty());
+    }
 
     /**
      * Creates a configuration with direct writes, inline I/O, and leases that follow their clients.
@@ -159,6 +185,11 @@ public record ServerConfig(
 
         /** Advertises the listen addresses. */
         public static final Advertised NOTHING = new Advertised(Optional.empty(), Optional.empty());
+    }
+
+    /** Returns a copy with this NVMe listener, or without one. */
+    public ServerConfig withNvme(Optional<NvmeConfig> listener) {
+        return new ServerConfig(server, zone, directory, devices, metadata, peer, nbd, nbdAlso, nbdSocket, shards, timing, resyncBytesPerSecond, scrub, security, mapBytes, advertised, directWrites, inlineIo, leaseFollowDelay, listener);
     }
 
     /** Returns the options with which the server opens its devices. */

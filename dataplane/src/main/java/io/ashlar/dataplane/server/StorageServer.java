@@ -25,6 +25,9 @@ import io.ashlar.dataplane.net.PeerConnector;
 import io.ashlar.dataplane.net.PeerListener;
 import io.ashlar.dataplane.net.PeerTarget;
 import io.ashlar.dataplane.net.wire.Identity;
+import io.ashlar.dataplane.nvme.NvmeServer;
+import io.ashlar.dataplane.nvme.SubsystemDirectory;
+import io.ashlar.dataplane.nvme.auth.HostSecrets;
 import io.ashlar.dataplane.shard.Devices;
 import io.ashlar.dataplane.shard.Placements;
 import io.ashlar.dataplane.shard.Shard;
@@ -49,6 +52,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -60,8 +64,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A storage server. It stores mirrors on its devices, coordinates the volumes whose leases it
- * holds, and runs an NBD server through which clients reach any volume of the cluster. Its threads
- * are described in threads.md.
+ * holds, and runs an NBD server through which clients reach any volume of the cluster. It may
+ * also run an NVMe target for published volumes. Its threads are described in threads.md.
  */
 public final class StorageServer implements AutoCloseable {
 
@@ -84,6 +88,8 @@ public final class StorageServer implements AutoCloseable {
     private final ServerConfig config;
     private final HostPort nbdAddress;
     private final HostPort peerAddress;
+    private final Optional<HostPort> nvmeAddress;
+    private final SubsystemCatalog subsystems;
 
     private StorageServer(
             ServerConfig config,
@@ -160,11 +166,12 @@ public final class StorageServer implements AutoCloseable {
         NbdLimits limits = NbdLimits.standard();
         ClientResources clients =
                 new ClientResources(limits.inFlight(), VolumeLoads.standard(hosted.activity()), metrics);
+        VolumeOpener opener = new VolumeOpener(placements);
         NbdServer nbd =
                 closing(
                         new NbdServer(
                                 loops,
-                                new VolumeCatalog(client, placements),
+                                new VolumeCatalog(client, placements, opener),
                                 config.security().access(),
                                 config.security().tls().map(TlsContexts::clients),
                                 limits,
@@ -173,6 +180,9 @@ public final class StorageServer implements AutoCloseable {
         nbd.start(listeners());
         int port = ((InetSocketAddress) nbd.addresses().getFirst()).getPort();
         nbdAddress = config.nbdAt(port);
+        NvmeAdvertisement advertisement = new NvmeAdvertisement(client, self, addresses::known);
+        subsystems = new SubsystemCatalog(cluster, client, placements, opener, advertisement::port);
+        nvmeAddress = config.nvme().map(nvme -> startNvme(nvme, loops, clients, metrics));
 
         EventLoop loop = loops.next();
         BiFunction<ServerRow, LinkHandler<ToPeer, FromPeer>, Runnable> dial =
@@ -202,7 +212,12 @@ public final class StorageServer implements AutoCloseable {
                         addresses,
                         devices.stores(),
                         notices);
-        maintenance.readAddresses();
+        Runnable readAddresses =
+                () -> {
+                    maintenance.readAddresses();
+                    advertisement.run(nvmeAddress);
+                };
+        readAddresses.run();
         ReachabilityCheck reach = closing(new ReachabilityCheck(config.server(), dial::apply));
         ServerMetrics serverMetrics = new ServerMetrics(metrics, shards, nbd::totals);
         Reconnections reconnections = new Reconnections(nbd::reconnect);
@@ -218,9 +233,12 @@ public final class StorageServer implements AutoCloseable {
                 Notice::servers,
                 tasks.whileNeeded(
                         READ_ADDRESSES,
-                        maintenance::lacksAddresses,
+                        () -> maintenance.lacksAddresses() || advertisement.pending(),
                         "addresses",
-                        maintenance::readAddresses));
+                        readAddresses));
+        if (nvmeAddress.isPresent()) {
+            tasks.every(SnapshotAttachments.INTERVAL, "published", subsystems::pollSnapshots);
+        }
         Supplier<ServerReport> report =
                 () ->
                         new ServerReport(
@@ -433,6 +451,15 @@ public final class StorageServer implements AutoCloseable {
         shard.loop().submit(task).syncUninterruptibly();
     }
 
+    /** Starts the NVMe target, and returns the address to advertise. */
+    private HostPort startNvme(
+            NvmeConfig nvme, EventLoopGroup loops, ClientResources clients, Metrics metrics) {
+        NvmeServer target =
+                closing(new NvmeServer(loops, subsystems, HostSecrets.NONE, clients, metrics));
+        target.start(nvme.listeners());
+        return nvme.advertisedAt(target.addresses().getFirst().getPort(), peerAddress);
+    }
+
     private List<NbdListener> listeners() {
         List<NbdListener> listeners = new ArrayList<>();
         listeners.add(new NbdListener(config.nbd().resolve(), config.security().nbd()));
@@ -449,6 +476,15 @@ public final class StorageServer implements AutoCloseable {
     /** Returns the address advertised to clients. */
     public HostPort nbdAddress() {
         return nbdAddress;
+    }
+
+    /** Returns the address advertised to NVMe hosts, if the server listens for them. */
+    public Optional<HostPort> nvmeAddress() {
+        return nvmeAddress;
+    }
+
+    SubsystemDirectory subsystems() {
+        return subsystems;
     }
 
     /** Returns the address advertised to other servers. */

@@ -6,7 +6,6 @@ import io.ashlar.common.id.PublishedName;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.dataplane.shard.EarlierSnapshots;
 import io.ashlar.dataplane.shard.Placements;
-import io.ashlar.dataplane.shard.Shard;
 import io.ashlar.dataplane.volume.Admission;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.ExportInfo;
@@ -17,21 +16,13 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.api.VolumeSelection;
-import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.Publications;
-import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -42,23 +33,14 @@ import java.util.function.Consumer;
  */
 final class VolumeCatalog implements VolumeDirectory {
 
-    /** How long to wait for the metadata group before using the cached volume for a name. */
-    private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(1);
-
-    /** The maximum number of extents that are taken over at the same time. */
-    private static final int EXTENTS_AT_ONCE = 160;
-
-    /** Acquiring a lease costs about as much as taking over this many extents. */
-    private static final int LEASE_WEIGHT = 4;
-
     private final MetadataClient client;
-    private final Placements placements;
-    private final AttachQueue attaching = new AttachQueue(EXTENTS_AT_ONCE, Duration.ofSeconds(1));
-    private final Map<String, VolumeView> attachedBefore = new ConcurrentHashMap<>();
+    private final VolumeLookup<String> lookup;
+    private final VolumeOpener opener;
 
-    VolumeCatalog(MetadataClient client, Placements placements) {
+    VolumeCatalog(MetadataClient client, Placements placements, VolumeOpener opener) {
         this.client = client;
-        this.placements = placements;
+        this.lookup = new VolumeLookup<>(client, placements);
+        this.opener = opener;
     }
 
     @Override
@@ -173,7 +155,7 @@ final class VolumeCatalog implements VolumeDirectory {
                 Reply.then(volume -> frontEnd.done(new SingleReplyVolume(volume)), frontEnd);
         SnapshotName.of(name)
                 .ifPresentOrElse(
-                        wanted -> snapshot(wanted, reply, (view, row) -> open(view, row, reply)),
+                        wanted -> snapshot(wanted, reply, (view, row) -> opener.open(view, row, reply)),
                         () ->
                                 admitted(
                                         name,
@@ -221,161 +203,24 @@ final class VolumeCatalog implements VolumeDirectory {
                         .formatted(volume, publications.rows().getFirst().node());
     }
 
-    private void open(VolumeView view, SnapshotRow snapshot, Reply<AttachedVolume> reply) {
-        Shard shard = placements.of(view.volume().id());
-        shard.execute(() -> {
-            AttachedVolume opened;
-            try {
-                opened = shard.open(view, snapshot);
-            } catch (StorageException e) {
-                reply.failed(e.code(), String.valueOf(e.getMessage()));
-                return;
-            }
-            reply.done(opened);
-        });
-    }
 
     /**
-     * Resolves a name. Falls back to the cached volume if the metadata group is unavailable and the
-     * volume is still reachable from here.
+     * Resolves a name. A client without a publication gets a cached view without the list of
+     * publications, because an outdated list might refuse it wrongly.
      */
     private void view(
             Query.ShowVolume query, long publication, Reply<?> reply, Consumer<VolumeView> use) {
-        VolumeView before = attachedBefore.get(query.name());
-        if (before == null) {
-            askForView(query, reply, use);
-            return;
-        }
-        Shard shard = placements.of(before.volume().id());
-        shard.execute(() -> {
-            if (shard.reaches(before.volume().id())) {
-                viewUnlessReplaced(query, cached(before, publication, shard), reply, use);
-            } else {
-                askForView(query, reply, use);
-            }
-        });
-    }
-
-    /** Queries the group first, because the volume may have been deleted and recreated. */
-    private void viewUnlessReplaced(
-            Query.ShowVolume query, VolumeView before, Reply<?> reply, Consumer<VolumeView> use) {
-        CompletableFuture<Answer> lookup = new CompletableFuture<>();
-        ask(
-                query,
-                (code, message) -> lookup.complete(new Answer.Rejected(code, message)),
-                lookup::complete);
-        Answer none = new Answer.Rejected(ErrorCode.UNAVAILABLE, "no answer in time");
-        var _ =
-                lookup.completeOnTimeout(none, LOOKUP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
-                        .thenAccept(answer -> {
-                            boolean unavailable =
-                                    answer instanceof Answer.Rejected rejected
-                                            && rejected.code() == ErrorCode.UNAVAILABLE;
-                            viewed(
-                                    query.name(),
-                                    reply,
-                                    unavailable ? new Answer.Volume(before) : answer,
-                                    use);
-                        });
+        Consumer<VolumeLookup.Found> pass =
+                found ->
+                        use.accept(
+                                found.current() || publication != 0
+                                        ? found.view()
+                                        : VolumeLookup.with(found.view(), Publications.NONE));
+        lookup.find(query.name(), query, Reply.then(pass, reply));
     }
 
     private void attach(String name, VolumeView view, Reply<AttachedVolume> reply) {
-        attachedBefore.merge(view.volume().name(), view, VolumeCatalog::toCache);
-        Shard shard = placements.of(view.volume().id());
-        shard.execute(() -> {
-            if (shard.reaches(view.volume().id())) {
-                shard.attach(view, publication(name), reply); // no takeover, so no queueing
-            } else {
-                attaching.add(
-                        weight(view),
-                        reply,
-                        inTurn ->
-                                shard.execute(() -> shard.attach(view, publication(name), inTurn)));
-            }
-        });
-    }
-
-    /**
-     * Returns the view to cache after an attach. An older list of publications, such as the empty
-     * one from {@link #cached}, must not replace a newer one: it would refuse valid clients.
-     */
-    static VolumeView toCache(VolumeView before, VolumeView next) {
-        boolean older =
-                next.volume().id().equals(before.volume().id())
-                        && next.volume().publications().changes()
-                                < before.volume().publications().changes();
-        return older ? before : next;
-    }
-
-    /**
-     * Returns the number of permits that an attachment takes in the attach queue. If the volume has
-     * a live lease holder, no takeover is needed, so its extents are not counted. Otherwise their
-     * count is capped, so that a large volume cannot take all permits.
-     */
-    private static int weight(VolumeView view) {
-        boolean held =
-                view.volume().lease().holder().filter(holder -> isAlive(view, holder)).isPresent();
-        return LEASE_WEIGHT + (held ? 0 : Math.min(EXTENTS_AT_ONCE / 4, view.extents().size()));
-    }
-
-    private static boolean isAlive(VolumeView view, Holder holder) {
-        ServerRow server = view.servers().get(holder.server());
-        return server != null
-                && server.state() == ServerState.ALIVE
-                && server.nonce() == holder.nonce();
-    }
-
-    /**
-     * Returns a cached view with the newest list of publications that this server has. A client
-     * without a publication gets no list, because an outdated one might refuse it wrongly. Call it
-     * on the shard's loop.
-     */
-    private static VolumeView cached(VolumeView view, long publication, Shard shard) {
-        Publications cached = view.volume().publications();
-        Publications newest =
-                shard.publications(view.volume().id())
-                        .filter(served -> served.changes() > cached.changes())
-                        .orElse(cached);
-        return new VolumeView(
-                view.volume().withPublications(publication == 0 ? Publications.NONE : newest),
-                view.extents(),
-                view.locations(),
-                view.servers(),
-                view.snapshots(),
-                view.originCuts());
-    }
-
-    private void askForView(Query.ShowVolume query, Reply<?> reply, Consumer<VolumeView> use) {
-        ask(query, reply::failed, answer -> viewed(query.name(), reply, answer, use));
-    }
-
-    private void viewed(String name, Reply<?> reply, Answer answer, Consumer<VolumeView> use) {
-        if (answer instanceof Answer.Volume found) {
-            use.accept(found.view());
-        } else {
-            attachedBefore.remove(name);
-            refuse(reply, answer);
-        }
-    }
-
-    private void ask(Query query, BiConsumer<ErrorCode, String> failed, Consumer<Answer> use) {
-        Thread.startVirtualThread(() -> {
-            Answer answer;
-            try {
-                answer = client.ask(query);
-            } catch (StorageException e) {
-                failed.accept(e.code(), String.valueOf(e.getMessage()));
-                return;
-            }
-            use.accept(answer);
-        });
-    }
-
-    private static void refuse(Reply<?> reply, Answer answer) {
-        if (answer instanceof Answer.Rejected rejected) {
-            reply.failed(rejected.code(), rejected.message());
-        } else {
-            reply.failed(ErrorCode.UNAVAILABLE, "the metadata group answered " + answer);
-        }
+        lookup.remember(view.volume().name(), view);
+        opener.attach(view, publication(name), reply);
     }
 }

@@ -45,9 +45,9 @@ class ReadOnlyPublicationTest {
         VolumeView byName = view(1, Publications.NONE);
         VolumeView recreated = view(2, Publications.NONE);
 
-        assertSame(published, VolumeCatalog.toCache(published, byName));
-        assertSame(published, VolumeCatalog.toCache(byName, published));
-        assertSame(recreated, VolumeCatalog.toCache(published, recreated));
+        assertSame(published, VolumeLookup.toCache(published, byName));
+        assertSame(published, VolumeLookup.toCache(byName, published));
+        assertSame(recreated, VolumeLookup.toCache(published, recreated));
     }
 
     @Test

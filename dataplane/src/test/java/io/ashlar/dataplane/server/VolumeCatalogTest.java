@@ -45,7 +45,8 @@ final class VolumeCatalogTest implements MetadataClient {
     @Test
     void listsWhatOpensByItsName() throws Exception {
         CompletableFuture<List<String>> names = new CompletableFuture<>();
-        new VolumeCatalog(this, new Placements(List.of()))
+        Placements none = new Placements(List.of());
+        new VolumeCatalog(this, none, new VolumeOpener(none))
                 .list(
                         new Reply<>() {
                             @Override

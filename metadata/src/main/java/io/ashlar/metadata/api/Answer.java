@@ -6,6 +6,7 @@ import io.ashlar.common.id.KnownIds;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
+import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClusterSettings;
@@ -15,6 +16,7 @@ import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.MoveView;
 import io.ashlar.metadata.model.NewsRow;
+import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
@@ -515,6 +517,26 @@ public sealed interface Answer {
             leases = List.copyOf(leases);
             resyncing = List.copyOf(resyncing);
             failed = List.copyOf(failed);
+        }
+    }
+
+    /** The volumes and snapshots that are published to an NVMe host, sorted by id. */
+    record Subsystems(List<Subsystem> subsystems) implements Answer {
+        /** Copies the list. */
+        public Subsystems {
+            subsystems = List.copyOf(subsystems);
+        }
+    }
+
+    /**
+     * A published volume or snapshot.
+     *
+     * @param ports up to three servers through which a host should connect, best first
+     */
+    record Subsystem(SubsystemNqn nqn, List<NvmePort> ports) {
+        /** Copies the list. */
+        public Subsystem {
+            ports = List.copyOf(ports);
         }
     }
 }

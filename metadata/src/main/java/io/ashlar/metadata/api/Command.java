@@ -23,6 +23,7 @@ import io.ashlar.metadata.model.MirrorMove;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -43,10 +44,18 @@ public sealed interface Command {
      *
      * @param request an idempotency key chosen by the caller: repeating it creates no second volume
      * @param extentBytes the extent size; 0 for the default of 16 GiB
+     * @param blockBytes the logical block size for NVMe hosts, 512 or 4096
      */
     record CreateVolume(
-            UUID request, String name, long sizeBytes, long extentBytes, VolumePolicy policy)
-            implements Command {}
+            UUID request, String name, long sizeBytes, long extentBytes, VolumePolicy policy, int blockBytes)
+            implements Command {
+
+        /** Creates a command for a volume with the default block size. */
+        public CreateVolume(
+                UUID request, String name, long sizeBytes, long extentBytes, VolumePolicy policy) {
+            this(request, name, sizeBytes, extentBytes, policy, VolumeRow.DEFAULT_BLOCK_BYTES);
+        }
+    }
 
     /**
      * Grows a volume; the new bytes read as zeros. Volumes never shrink. The coordinator starts a
@@ -75,7 +84,10 @@ public sealed interface Command {
      * may keep working until another client attaches under the new publication. Answered with
      * {@code Volume}, whose row contains the publication.
      *
-     * @param node any name that is unique among the nodes that use volumes
+     * @param volume a volume's name, or {@code VOLUME@SNAPSHOT}. A snapshot can be published only
+     *     to NVMe hosts, and its publications are always read-only and shared
+     * @param node any name that is unique among the nodes that use volumes. A name that starts with
+     *     {@code nqn.} is that of an NVMe host
      * @param shared whether other nodes that also ask for sharing may use the volume at the same
      *     time
      */
@@ -85,6 +97,7 @@ public sealed interface Command {
     /**
      * Revokes a node's access to a volume, or that of all nodes if {@code node} is empty.
      *
+     * @param volume a volume's name, or {@code VOLUME@SNAPSHOT}
      * @param number the number of the publication to revoke, which keeps a delayed command from
      *     revoking a later publication for the same node; 0 matches any number
      */
@@ -345,6 +358,16 @@ public sealed interface Command {
             HostPort nbdAddress,
             List<OfferedDevice> devices)
             implements Command {}
+
+    /**
+     * Records where a server accepts NVMe hosts. The server gets a slot, and keeps it until it
+     * stops listening for NVMe or is removed. This is separate from {@link RegisterServer}, so that
+     * a server can register with metadata peers that do not support NVMe.
+     *
+     * @param process the server's registered process
+     * @param address the address to which hosts connect; empty if the server does not listen
+     */
+    record AdvertiseNvme(Holder process, Optional<HostPort> address) implements Command {}
 
     /**
      * A device as its server describes it when it registers.

@@ -246,4 +246,10 @@ public sealed interface Query {
 
     /** Asks what remains to be done before a server can be stopped, or after it has returned. */
     record ShowMaintenance(ServerId server) implements Query {}
+
+    /**
+     * Lists the volumes and snapshots that are published to an NVMe host. Answered with {@code
+     * Subsystems}.
+     */
+    record ListSubsystems(String hostNqn) implements Query {}
 }

@@ -185,6 +185,8 @@ public final class Chronicle {
             case Event.FlattenRequested _ -> NOTHING;
             case Event.VolumeTrimmed _ -> NOTHING;
             case Event.VolumePublished _ -> NOTHING;
+            case Event.SnapshotPublished _ -> NOTHING;
+            case Event.NvmeAdvertised _ -> NOTHING;
             case Event.VolumeConfigured _ -> NOTHING;
             case Event.DeviceClassSet _ -> NOTHING;
         };

@@ -12,6 +12,7 @@ import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.EndedSnapshot;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.NewsRange;
@@ -133,6 +134,11 @@ record IndexedTables(Tables rows, Indexes indexes) implements Tables {
     @Override
     public Table<ServerVolume, Long> held() {
         return rows.held();
+    }
+
+    @Override
+    public Table<HostSubsystem, Long> published() {
+        return rows.published();
     }
 
     @Override

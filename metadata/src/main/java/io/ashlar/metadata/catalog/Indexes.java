@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Maintains four indexes, which let the leader of an idle cluster find that there is no work
+ * Maintains five indexes, which let the leader of an idle cluster find that there is no work
  * without reading every row. They are derived from the other tables, and are updated in the same
  * write.
  *
@@ -33,6 +33,7 @@ import java.util.TreeSet;
  *   <li>{@code held}: the leases that each server holds
  *   <li>{@code unsettled}: the extents that may need work, such as a resync
  *   <li>{@code heirs}: the clones of each snapshot
+ *   <li>{@code published}: the volumes and snapshots of each NVMe host ({@link HostIndex})
  * </ul>
  */
 public final class Indexes {
@@ -52,13 +53,14 @@ public final class Indexes {
     /** Rebuilds all indexes, for tables that were imported or written by a version without them. */
     public static void rebuild(Tables tables) {
         List<Table<?, ?>> all =
-                List.of(tables.placed(), tables.held(), tables.unsettled(), tables.heirs());
+                List.of(tables.placed(), tables.held(), tables.unsettled(), tables.heirs(), tables.published());
         all.forEach(Indexes::clear);
         tables.putTally(tables.tally().withVolumes(0));
         Indexes indexes = new Indexes(tables);
         tables.volumes().scan((_, row) -> indexes.volume(Optional.empty(), Optional.of(row)));
         tables.extents().scan((_, row) -> indexes.extent(Optional.empty(), Optional.of(row)));
         tables.locations().scan((_, row) -> indexes.location(Optional.empty(), Optional.of(row)));
+        tables.snapshots().scan((_, row) -> HostIndex.snapshot(tables, Optional.empty(), Optional.of(row)));
     }
 
     private static <K> void clear(Table<K, ?> index) {
@@ -74,6 +76,7 @@ public final class Indexes {
     void volume(Optional<VolumeRow> before, Optional<VolumeRow> after) {
         cachedVolume = after;
         count(before, after);
+        HostIndex.volume(tables, before, after);
         replace(
                 tables.held(),
                 before.flatMap(Indexes::holderKey),
@@ -185,8 +188,12 @@ public final class Indexes {
         return new DeviceMirror(row.device(), row.mirror());
     }
 
-    /** Re-indexes the clones whose need to copy their parent's data this change may affect. */
+    /**
+     * Updates the indexes after a snapshot's row changed, which may affect whether clones must copy
+     * their parent's data.
+     */
     void snapshot(Optional<SnapshotRow> before, Optional<SnapshotRow> after) {
+        HostIndex.snapshot(tables, before, after);
         Optional<SnapshotKey> changed = after.or(() -> before).map(SnapshotRow::key);
         if (changed.isEmpty() || !hasClones(changed.get().volume())) {
             return;

@@ -12,6 +12,7 @@ import io.ashlar.metadata.catalog.query.MaintenanceProgress;
 import io.ashlar.metadata.catalog.query.MirrorLists;
 import io.ashlar.metadata.catalog.query.Problems;
 import io.ashlar.metadata.catalog.query.SnapshotLists;
+import io.ashlar.metadata.catalog.query.SubsystemLists;
 import io.ashlar.metadata.catalog.query.VolumeLists;
 import io.ashlar.metadata.catalog.rules.CopyBudgetRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
@@ -54,6 +55,7 @@ public final class Reader {
                             .<Answer>map(Answer.Volume::new)
                             .orElseGet(() -> notFound("no volume with id " + q.volume()));
             case Query.ListSnapshots q -> SnapshotLists.answer(tables, q);
+            case Query.ListSubsystems q -> SubsystemLists.answer(tables, q);
             case Query.AwaitSnapshots q -> SnapshotGroups.answer(tables, q.group());
             case Query.ListSchedules() -> new Answer.Schedules(tables.schedules().rows());
             case Query.ShowBalance q -> BalanceStatus.answer(tables, group.view(), q);

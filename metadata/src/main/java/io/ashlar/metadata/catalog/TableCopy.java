@@ -13,6 +13,7 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.RunnerRow;
+import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.Usage;
@@ -21,8 +22,10 @@ import io.ashlar.metadata.table.Table;
 import io.ashlar.metadata.table.Tables;
 import io.ashlar.metadata.table.TablesView;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -88,6 +91,7 @@ public final class TableCopy {
     public static void complete(Tables tables) {
         check(tables.cluster().id().isPresent(), () -> "the cluster's id is missing");
         Counters next = tables.cluster().next();
+        checkNvmeSlots(tables);
         tables.devices().scan((_, device) -> check(tables, device));
         tables.volumes().scan((_, volume) -> complete(tables, next, volume));
         tables.extents().scan((_, extent) -> check(tables, next, extent));
@@ -101,6 +105,15 @@ public final class TableCopy {
                                 JobRule.isAlive(tables, volume),
                                 () -> "a backup is of volume " + volume + ", which is missing"));
         Indexes.rebuild(tables);
+    }
+
+    private static void checkNvmeSlots(Tables tables) {
+        Set<Integer> slots = new HashSet<>();
+        for (ServerRow server : tables.servers().rows()) {
+            check(
+                    server.nvme().map(port -> slots.add(port.slot())).orElse(true),
+                    () -> "server " + server.id() + " has the NVMe slot of another server");
+        }
     }
 
     private static void check(Tables tables, Counters next, JobRow job) {

@@ -35,6 +35,7 @@ final class AnswerCodec {
                     p.getSnapshotsBuilder()
                             .addAllSnapshots(a.snapshots().stream().map(RowCodec::encode).toList());
             case Answer.MaintenanceStatus a -> p.setMaintenanceStatus(MaintenanceCodec.encode(a));
+            case Answer.Subsystems a -> p.setSubsystems(NvmeCodec.encode(a));
             case Answer.Balance a -> p.setBalance(BalanceCodec.encode(a));
             case Answer.Jobs a -> p.setJobs(JobRequestCodec.encode(a));
             case Answer.Schedules a ->
@@ -102,6 +103,7 @@ final class AnswerCodec {
                                     .map(RowCodec::decode)
                                     .toList());
             case MAINTENANCE_STATUS -> MaintenanceCodec.decode(p.getMaintenanceStatus());
+            case SUBSYSTEMS -> NvmeCodec.decode(p.getSubsystems());
             case BALANCE -> BalanceCodec.decode(p.getBalance());
             case JOBS -> JobRequestCodec.decode(p.getJobs());
             case SCHEDULES ->

@@ -7,6 +7,7 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.DeviceGeneration;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.proto.Requests;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -34,13 +35,7 @@ public final class CommandCodec {
     static Requests.Command encode(Command command) {
         Requests.Command.Builder p = Requests.Command.newBuilder();
         switch (command) {
-            case Command.CreateVolume c ->
-                    p.getCreateVolumeBuilder()
-                            .setRequest(IdCodec.uuid(c.request()))
-                            .setName(c.name())
-                            .setSizeBytes(c.sizeBytes())
-                            .setExtentBytes(c.extentBytes())
-                            .setPolicy(IdCodec.policy(c.policy()));
+            case Command.CreateVolume c -> p.setCreateVolume(createVolume(c));
             case Command.GrowVolume c ->
                     p.getGrowVolumeBuilder()
                             .setVolume(c.volume().value())
@@ -102,6 +97,7 @@ public final class CommandCodec {
                             .setSnapshots(c.snapshots())
                             .setKeepSnapshots(c.keepSnapshots());
             case Command.RegisterServer c -> p.setRegisterServer(register(c));
+            case Command.AdvertiseNvme c -> p.setAdvertiseNvme(NvmeCodec.advertisement(c.process(), c.address()));
             case Command.SetDeviceSlow c ->
                     p.getSetDeviceSlowBuilder()
                             .setDevice(IdCodec.device(c.device()))
@@ -227,6 +223,7 @@ public final class CommandCodec {
                     new Command.DeleteSnapshot(
                             p.getDeleteSnapshot().getVolume(), p.getDeleteSnapshot().getName());
             case REGISTER_SERVER -> register(p.getRegisterServer());
+            case ADVERTISE_NVME -> NvmeCodec.command(p.getAdvertiseNvme());
             case SET_DEVICE_SLOW ->
                     new Command.SetDeviceSlow(
                             IdCodec.device(p.getSetDeviceSlow().getDevice()),
@@ -295,13 +292,28 @@ public final class CommandCodec {
         };
     }
 
+    private static Requests.CreateVolume createVolume(Command.CreateVolume c) {
+        Requests.CreateVolume.Builder p =
+                Requests.CreateVolume.newBuilder()
+                        .setRequest(IdCodec.uuid(c.request()))
+                        .setName(c.name())
+                        .setSizeBytes(c.sizeBytes())
+                        .setExtentBytes(c.extentBytes())
+                        .setPolicy(IdCodec.policy(c.policy()));
+        if (c.blockBytes() != VolumeRow.DEFAULT_BLOCK_BYTES) {
+            p.setBlockBytes(c.blockBytes());
+        }
+        return p.build();
+    }
+
     private static Command createVolume(Requests.CreateVolume p) {
         return new Command.CreateVolume(
                 IdCodec.uuid(p.getRequest()),
                 p.getName(),
                 p.getSizeBytes(),
                 p.getExtentBytes(),
-                IdCodec.policy(p.getPolicy()));
+                IdCodec.policy(p.getPolicy()),
+p.hasBlockBytes() ? p.getBlockBytes() : VolumeRow.DEFAULT_BLOCK_BYTES);
     }
 
     private static Requests.RegisterServer register(Command.RegisterServer c) {

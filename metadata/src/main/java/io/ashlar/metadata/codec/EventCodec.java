@@ -78,6 +78,8 @@ public final class EventCodec {
                     p.getVolumePublishedBuilder()
                             .setVolume(e.volume().value())
                             .setNext(RowCodec.encode(e.next()));
+            case Event.SnapshotPublished e -> p.setSnapshotPublished(NvmeCodec.encode(e));
+            case Event.NvmeAdvertised e -> p.setNvmeAdvertised(NvmeCodec.advertisement(e.process(), e.address()));
             case Event.VolumeConfigured e ->
                     p.getVolumeConfiguredBuilder()
                             .setVolume(e.volume().value())
@@ -203,6 +205,8 @@ public final class EventCodec {
                     new Event.VolumePublished(
                             new VolumeId(p.getVolumePublished().getVolume()),
                             RowCodec.decode(p.getVolumePublished().getNext()));
+            case SNAPSHOT_PUBLISHED -> NvmeCodec.decode(p.getSnapshotPublished());
+            case NVME_ADVERTISED -> NvmeCodec.event(p.getNvmeAdvertised());
             case VOLUME_CONFIGURED ->
                     new Event.VolumeConfigured(
                             new VolumeId(p.getVolumeConfigured().getVolume()),

@@ -53,6 +53,7 @@ public final class QueryCodec {
                     p.getAwaitSnapshotsBuilder()
                             .setGroup(q.group().value())
                             .setStage(RowCodec.encode(q.stage()));
+            case Query.ListSubsystems q -> p.setListSubsystems(q.hostNqn());
             case Query.ListSchedules() -> p.getListSchedulesBuilder();
             case Query.ShowBalance q -> p.setShowBalance(q.plan());
             case Query.ListJobs q -> p.setListJobs(JobRequestCodec.encode(q));
@@ -105,6 +106,7 @@ public final class QueryCodec {
                             new Query.AwaitSnapshots(
                                     new SnapshotId(p.getAwaitSnapshots().getGroup()),
                                     RowCodec.decode(p.getAwaitSnapshots().getStage())));
+            case LIST_SUBSYSTEMS -> new Ask.Of(new Query.ListSubsystems(p.getListSubsystems()));
             case LIST_SCHEDULES -> new Ask.Of(new Query.ListSchedules());
             case SHOW_BALANCE -> new Ask.Of(new Query.ShowBalance(p.getShowBalance()));
             case LIST_JOBS -> new Ask.Of(JobRequestCodec.decode(p.getListJobs()));

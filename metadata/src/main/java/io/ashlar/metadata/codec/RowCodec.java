@@ -58,6 +58,9 @@ public final class RowCodec {
         if (!row.publications().equals(Publications.NONE)) {
             p.setPublications(encode(row.publications()));
         }
+        if (row.blockBytes() != VolumeRow.DEFAULT_BLOCK_BYTES) {
+            p.setBlockBytes(row.blockBytes());
+        }
         row.extents().forEach(e -> p.addExtents(e.value()));
         return p.build();
     }
@@ -77,7 +80,8 @@ public final class RowCodec {
                 p.getDeleted(),
                 decode(p.getPublications()),
                 p.getFlattening(),
-                p.getTrimmed());
+                p.getTrimmed(),
+p.getBlockBytes() == 0 ? VolumeRow.DEFAULT_BLOCK_BYTES : p.getBlockBytes());
     }
 
     static Rows.Publications encode(Publications all) {
@@ -213,6 +217,9 @@ public final class RowCodec {
                         .setDeleted(row.deleted());
         row.origin().ifPresent(origin -> p.setOrigin(encode(origin)));
         row.group().ifPresent(group -> p.setGroup(encode(group)));
+        if (!row.publications().equals(Publications.NONE)) {
+            p.setPublications(encode(row.publications()));
+        }
         return p.setSchedule(row.schedule()).build();
     }
 
@@ -290,7 +297,8 @@ public final class RowCodec {
                 p.getHeirs(),
                 p.getDeleted(),
                 p.hasGroup() ? Optional.of(decode(p.getGroup())) : Optional.empty(),
-                p.getSchedule());
+                p.getSchedule(),
+decode(p.getPublications()));
     }
 
     static List<Rows.ExtentCut> cuts(List<ExtentCut> cuts) {
@@ -333,6 +341,7 @@ public final class RowCodec {
     public static Rows.ServerRow encode(ServerRow row) {
         Rows.ServerRow.Builder p = Rows.ServerRow.newBuilder();
         row.maintenance().map(MaintenanceCodec::encode).ifPresent(p::setMaintenance);
+        row.nvme().ifPresent(port -> p.setNvme(NvmeCodec.encode(port)));
         return p.setId(row.id().name())
                 .setIdentity(IdCodec.uuid(row.identity()))
                 .setZone(row.zone())
@@ -364,7 +373,8 @@ public final class RowCodec {
                 },
                 p.getNonce(),
                 p.getDraining(),
-                MaintenanceCodec.decode(p.hasMaintenance(), p.getMaintenance()));
+                MaintenanceCodec.decode(p.hasMaintenance(), p.getMaintenance()),
+p.hasNvme() ? Optional.of(NvmeCodec.decode(p.getNvme())) : Optional.empty());
     }
 
     /** Converts to protobuf. */
@@ -435,6 +445,7 @@ public final class RowCodec {
                         .setNextExtent(row.next().nextExtent())
                         .setNextMirror(row.next().nextMirror())
                         .setSnapshotsEnded(row.snapshotsEnded())
+                        .setNextNvmeSlot(row.nextNvmeSlot())
                         .setBalancerDisabled(!row.balancerEnabled());
         row.id().ifPresent(id -> p.setId(IdCodec.uuid(id.value())));
         if (!row.settings().equals(ClusterSettings.DEFAULT)) {
@@ -456,7 +467,8 @@ public final class RowCodec {
                 new SparedIds(
                         ranges(p.getSpared().getVolumesList()),
                         ranges(p.getSpared().getMirrorsList())),
-                !p.getBalancerDisabled());
+                !p.getBalancerDisabled(),
+p.getNextNvmeSlot());
     }
 
     private static Rows.SparedIds encode(SparedIds spared) {

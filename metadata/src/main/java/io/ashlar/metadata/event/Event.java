@@ -1,5 +1,6 @@
 package io.ashlar.metadata.event;
 
+import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
@@ -51,7 +52,10 @@ public sealed interface Event {
     /**
      * The highest feature level that this version can apply, for events and for {@link Stamped}.
      */
-    int LEVEL = 7;
+    int LEVEL = 8;
+
+    /** The feature level that introduced NVMe ports, publications to NVMe hosts and block sizes. */
+    int NVME_LEVEL = 8;
 
     /**
      * Returns the feature level that introduced this kind of event. A metadata peer halts on an
@@ -87,6 +91,18 @@ public sealed interface Event {
         /** Copies the list. */
         public ServerRegistered {
             devices = List.copyOf(devices);
+        }
+    }
+
+    /**
+     * A server started or stopped listening for NVMe, or changed its address. A server without a
+     * slot gets the next free one when the event is applied. Precondition: this is the server's
+     * registered process, and a slot is free if it needs one.
+     */
+    record NvmeAdvertised(Holder process, Optional<HostPort> address) implements Event {
+        @Override
+        public int level() {
+            return NVME_LEVEL;
         }
     }
 
@@ -134,6 +150,9 @@ public sealed interface Event {
 
         @Override
         public int level() {
+            if (volume.blockBytes() != VolumeRow.DEFAULT_BLOCK_BYTES) {
+                return NVME_LEVEL;
+            }
             if (volume.policy().hasMirrorRules()) {
                 return 7;
             }
@@ -182,7 +201,22 @@ public sealed interface Event {
 
         @Override
         public int level() {
-            return 4;
+            return next.hosts().isEmpty() ? 4 : NVME_LEVEL;
+        }
+    }
+
+    /**
+     * The list of NVMe hosts that may read a snapshot changed. Precondition: the snapshot is not
+     * deleted.
+     *
+     * @param next the new list; its change count must be one more than that of the stored list
+     */
+    record SnapshotPublished(VolumeId volume, SnapshotId snapshot, Publications next)
+            implements Event {
+
+        @Override
+        public int level() {
+            return NVME_LEVEL;
         }
     }
 

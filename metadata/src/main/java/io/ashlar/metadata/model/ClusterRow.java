@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param spared the id ranges that this metadata group never allocates, because it was started from
  *     an export of an earlier group that may have used them
  * @param balancerEnabled whether the leader moves mirrors to correct classes, zones and fill
+ * @param nextNvmeSlot the slot at which the search for a free one starts ({@link NvmePort#slot})
  */
 public record ClusterRow(
         Optional<ClusterId> id,
@@ -22,12 +23,24 @@ public record ClusterRow(
         ClusterSettings settings,
         long snapshotsEnded,
         SparedIds spared,
-        boolean balancerEnabled) {
+        boolean balancerEnabled,
+        int nextNvmeSlot) {
 
     /** The row before the cluster is formed. */
     public static final ClusterRow UNFORMED =
             new ClusterRow(
                     Optional.empty(), Counters.FIRST, ClusterSettings.DEFAULT, 0, SparedIds.NONE);
+
+    /** Creates the row of a cluster in which no server has listened for NVMe. */
+    public ClusterRow(
+            Optional<ClusterId> id,
+            Counters next,
+            ClusterSettings settings,
+            long snapshotsEnded,
+            SparedIds spared,
+            boolean balancerEnabled) {
+        this(id, next, settings, snapshotsEnded, spared, balancerEnabled, 0);
+    }
 
     /** Creates a row with the balancer enabled. */
     public ClusterRow(
@@ -36,39 +49,44 @@ public record ClusterRow(
             ClusterSettings settings,
             long snapshotsEnded,
             SparedIds spared) {
-        this(id, next, settings, snapshotsEnded, spared, true);
+        this(id, next, settings, snapshotsEnded, spared, true, 0);
     }
 
     /** Returns a copy with the balancer enabled or disabled. */
     public ClusterRow withBalancerEnabled(boolean enabled) {
-        return new ClusterRow(id, next, settings, snapshotsEnded, spared, enabled);
+        return new ClusterRow(id, next, settings, snapshotsEnded, spared, enabled, nextNvmeSlot);
+    }
+
+    /** Returns a copy whose search for a free NVMe slot starts at this one. */
+    public ClusterRow withNextNvmeSlot(int slot) {
+        return new ClusterRow(id, next, settings, snapshotsEnded, spared, balancerEnabled, slot);
     }
 
     /** Returns a copy with this cluster id. */
     public ClusterRow withId(ClusterId cluster) {
         return new ClusterRow(
-                Optional.of(cluster), next, settings, snapshotsEnded, spared, balancerEnabled);
+                Optional.of(cluster), next, settings, snapshotsEnded, spared, balancerEnabled, nextNvmeSlot);
     }
 
     /** Returns a copy with these id counters. */
     public ClusterRow withNext(Counters counters) {
-        return new ClusterRow(id, counters, settings, snapshotsEnded, spared, balancerEnabled);
+        return new ClusterRow(id, counters, settings, snapshotsEnded, spared, balancerEnabled, nextNvmeSlot);
     }
 
     /** Returns a copy with these settings. */
     public ClusterRow withSettings(ClusterSettings changed) {
-        return new ClusterRow(id, next, changed, snapshotsEnded, spared, balancerEnabled);
+        return new ClusterRow(id, next, changed, snapshotsEnded, spared, balancerEnabled, nextNvmeSlot);
     }
 
     /** Returns a copy that counts {@code more} additional removed snapshots. */
     public ClusterRow withSnapshotsEnded(int more) {
-        return new ClusterRow(id, next, settings, snapshotsEnded + more, spared, balancerEnabled);
+        return new ClusterRow(id, next, settings, snapshotsEnded + more, spared, balancerEnabled, nextNvmeSlot);
     }
 
     /** Returns a copy whose counters jump to {@code beyond}, and that records the skipped ids. */
     public ClusterRow sparing(Counters beyond) {
         return new ClusterRow(
-                id, beyond, settings, snapshotsEnded, spared.and(next, beyond), balancerEnabled);
+                id, beyond, settings, snapshotsEnded, spared.and(next, beyond), balancerEnabled, nextNvmeSlot);
     }
 
     /** Returns the mirror ids that these tables have allocated. */

@@ -33,6 +33,16 @@ public record Publications(long changes, List<Publication> rows) {
         rows = List.copyOf(rows);
     }
 
+    /** Whether a node is an NVMe host, whose name is its NVMe qualified name (NQN). */
+    public static boolean isHost(String node) {
+        return node.startsWith("nqn.");
+    }
+
+    /** Returns the publications whose nodes are NVMe hosts. */
+    public List<Publication> hosts() {
+        return rows.stream().filter(row -> isHost(row.node())).toList();
+    }
+
     /** Returns the publication of a node, if it has one. */
     public Optional<Publication> of(String node) {
         return rows.stream().filter(row -> row.node().equals(node)).findFirst();

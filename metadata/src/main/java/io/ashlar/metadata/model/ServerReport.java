@@ -56,8 +56,14 @@ public record ServerReport(
     /** The feature level that refuses changes from a node with a read-only publication. */
     public static final int READ_ONLY_PUBLICATIONS = BALANCING;
 
+    /**
+     * The feature level that can coordinate a volume for NVMe hosts, and keeps the claims of their
+     * paths. It does not imply that the server listens for NVMe.
+     */
+    public static final int NVME = 5;
+
     /** The feature level of servers of this version. */
-    public static final int ABILITIES = BALANCING;
+    public static final int ABILITIES = NVME;
 
     /** An empty report, as servers of the first version send it. */
     public static final ServerReport NONE = new ServerReport("", List.of(), List.of());

@@ -18,6 +18,7 @@ import java.util.UUID;
  * @param nonce the random value that identifies the server's most recently registered process
  * @param draining whether all its mirrors are being moved elsewhere
  * @param maintenance its maintenance window, which may have expired
+ * @param nvme where it accepts NVMe hosts; empty if it does not
  */
 public record ServerRow(
         ServerId id,
@@ -28,7 +29,22 @@ public record ServerRow(
         ServerState state,
         long nonce,
         boolean draining,
-        Optional<MaintenanceWindow> maintenance) {
+        Optional<MaintenanceWindow> maintenance,
+        Optional<NvmePort> nvme) {
+    /** Creates the row of a server that does not listen for NVMe. */
+    public ServerRow(
+            ServerId id,
+            UUID identity,
+            String zone,
+            HostPort peerAddress,
+            HostPort nbdAddress,
+            ServerState state,
+            long nonce,
+            boolean draining,
+            Optional<MaintenanceWindow> maintenance) {
+        this(id, identity, zone, peerAddress, nbdAddress, state, nonce, draining, maintenance, Optional.empty());
+    }
+
     /** Creates the row of a server that is not in maintenance mode. */
     public ServerRow(
             ServerId id,
@@ -63,18 +79,24 @@ public record ServerRow(
     /** Returns a copy with this maintenance window. */
     public ServerRow withMaintenance(Optional<MaintenanceWindow> window) {
         return new ServerRow(
-                id, identity, zone, peerAddress, nbdAddress, state, nonce, draining, window);
+                id, identity, zone, peerAddress, nbdAddress, state, nonce, draining, window, nvme);
     }
 
     /** Returns a copy with this session state. */
     public ServerRow withState(ServerState next) {
         return new ServerRow(
-                id, identity, zone, peerAddress, nbdAddress, next, nonce, draining, maintenance);
+                id, identity, zone, peerAddress, nbdAddress, next, nonce, draining, maintenance, nvme);
     }
 
     /** Returns a copy with this draining flag. */
     public ServerRow withDraining(boolean yes) {
         return new ServerRow(
-                id, identity, zone, peerAddress, nbdAddress, state, nonce, yes, maintenance);
+                id, identity, zone, peerAddress, nbdAddress, state, nonce, yes, maintenance, nvme);
+    }
+
+    /** Returns a copy with this NVMe port, or without one. */
+    public ServerRow withNvme(Optional<NvmePort> port) {
+        return new ServerRow(
+                id, identity, zone, peerAddress, nbdAddress, state, nonce, draining, maintenance, port);
     }
 }

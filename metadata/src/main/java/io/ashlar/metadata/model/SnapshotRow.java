@@ -24,6 +24,7 @@ import java.util.Optional;
  * @param group the snapshot's group, if it was requested together with snapshots of other volumes
  * @param schedule the id of the schedule or job that created it and will delete it; 0 for a manual
  *     snapshot
+ * @param publications the NVMe hosts that may read the snapshot. They do not restrict NBD clients
  */
 public record SnapshotRow(
         SnapshotId id,
@@ -36,7 +37,24 @@ public record SnapshotRow(
         int heirs,
         boolean deleted,
         Optional<SnapshotGroup> group,
-        long schedule) {
+        long schedule,
+        Publications publications) {
+
+    /** Creates a snapshot that is not published. */
+    public SnapshotRow(
+            SnapshotId id,
+            VolumeId volume,
+            String name,
+            long sizeBytes,
+            long atMillis,
+            List<ExtentCut> cuts,
+            Optional<Origin> origin,
+            int heirs,
+            boolean deleted,
+            Optional<SnapshotGroup> group,
+            long schedule) {
+        this(id, volume, name, sizeBytes, atMillis, cuts, origin, heirs, deleted, group, schedule, Publications.NONE);
+    }
 
     /** Creates a manual snapshot without a parent, clones or a group. */
     public SnapshotRow(
@@ -83,7 +101,7 @@ public record SnapshotRow(
     public SnapshotRow withId(SnapshotId other) {
         return new SnapshotRow(
                 other, volume, name, sizeBytes, atMillis, cuts, origin, heirs, deleted, group,
-                schedule);
+                schedule, publications);
     }
 
     /** Returns a copy with this group and stage. */
@@ -99,45 +117,51 @@ public record SnapshotRow(
                 heirs,
                 deleted,
                 Optional.of(of),
-                schedule);
+                schedule, publications);
     }
 
     /** Returns a copy that belongs to this schedule or job. */
     public SnapshotRow of(long maker) {
         return new SnapshotRow(
-                id, volume, name, sizeBytes, atMillis, cuts, origin, heirs, deleted, group, maker);
+                id, volume, name, sizeBytes, atMillis, cuts, origin, heirs, deleted, group, maker, publications);
     }
 
     /** Returns a copy with these snapshot points. */
     public SnapshotRow taken(List<ExtentCut> places) {
         return new SnapshotRow(
                 id, volume, name, sizeBytes, atMillis, places, origin, heirs, deleted, group,
-                schedule);
+                schedule, publications);
     }
 
     /** Returns a copy with this size. */
     public SnapshotRow withSize(long bytes) {
         return new SnapshotRow(
-                id, volume, name, bytes, atMillis, cuts, origin, heirs, deleted, group, schedule);
+                id, volume, name, bytes, atMillis, cuts, origin, heirs, deleted, group, schedule, publications);
     }
 
     /** Returns a copy with this parent snapshot. */
     public SnapshotRow withOrigin(Optional<Origin> from) {
         return new SnapshotRow(
-                id, volume, name, sizeBytes, atMillis, cuts, from, heirs, deleted, group, schedule);
+                id, volume, name, sizeBytes, atMillis, cuts, from, heirs, deleted, group, schedule, publications);
     }
 
     /** Returns a copy with this reference count. */
     public SnapshotRow withHeirs(int count) {
         return new SnapshotRow(
                 id, volume, name, sizeBytes, atMillis, cuts, origin, count, deleted, group,
-                schedule);
+                schedule, publications);
+    }
+
+    /** Returns a copy with these publications. */
+    public SnapshotRow withPublications(Publications next) {
+        return new SnapshotRow(
+                id, volume, name, sizeBytes, atMillis, cuts, origin, heirs, deleted, group, schedule, next);
     }
 
     /** Returns a copy that is marked as deleted. */
     public SnapshotRow asDeleted() {
         return new SnapshotRow(
-                id, volume, name, sizeBytes, atMillis, cuts, origin, heirs, true, group, schedule);
+                id, volume, name, sizeBytes, atMillis, cuts, origin, heirs, true, group, schedule, publications);
     }
 
     /** Whether both rows describe the same snapshot with the same snapshot points. */

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  *
  * @param id the key
  * @param name the volume's name, which is unique among volumes that are not deleted
- * @param sizeBytes the volume's size: a multiple of 512, at least 512
+ * @param sizeBytes the volume's size: a positive multiple of {@code blockBytes}
  * @param extentBytes the size of every extent except possibly the last; a multiple of 1 MiB
  * @param extents the extents, in the order of their offsets
  * @param policy the volume's redundancy, rate limits and encryption key
@@ -26,6 +26,8 @@ import java.util.stream.Stream;
  * @param publications the nodes that may use the volume
  * @param flattening whether a user has asked this clone to copy its parent's data
  * @param trimmed whether this deleted volume has freed the blocks that no snapshot needs
+ * @param blockBytes the logical block size that NVMe hosts see, 512 or 4096. It never changes, and
+ *     also applies to the volume's snapshots
  */
 public record VolumeRow(
         VolumeId id,
@@ -40,7 +42,29 @@ public record VolumeRow(
         boolean deleted,
         Publications publications,
         boolean flattening,
-        boolean trimmed) {
+        boolean trimmed,
+        int blockBytes) {
+
+    /** The default logical block size. */
+    public static final int DEFAULT_BLOCK_BYTES = 512;
+
+    /** Creates a volume with the default block size. */
+    public VolumeRow(
+            VolumeId id,
+            String name,
+            long sizeBytes,
+            long extentBytes,
+            List<ExtentId> extents,
+            VolumePolicy policy,
+            Lease lease,
+            long grownIn,
+            Optional<Origin> origin,
+            boolean deleted,
+            Publications publications,
+            boolean flattening,
+            boolean trimmed) {
+        this(id, name, sizeBytes, extentBytes, extents, policy, lease, grownIn, origin, deleted, publications, flattening, trimmed, DEFAULT_BLOCK_BYTES);
+    }
 
     /** Creates a volume that is neither being flattened nor trimmed. */
     public VolumeRow(
@@ -109,9 +133,22 @@ public record VolumeRow(
         this(id, name, sizeBytes, extentBytes, extents, policy, lease, 0, Optional.empty(), false);
     }
 
-    /** Copies the list. */
+    /** Copies the list, and checks the block size. */
     public VolumeRow {
         extents = List.copyOf(extents);
+        if (!isBlockSize(blockBytes)) {
+            throw new IllegalArgumentException("invalid block size: " + blockBytes);
+        }
+    }
+
+    /** Whether a volume can have this logical block size. */
+    public static boolean isBlockSize(int bytes) {
+        return bytes == DEFAULT_BLOCK_BYTES || bytes == 4096;
+    }
+
+    /** Returns a copy with this logical block size. */
+    public VolumeRow withBlockBytes(int bytes) {
+        return copy(row -> row.blockBytes = bytes);
     }
 
     /**
@@ -224,7 +261,8 @@ public record VolumeRow(
                 row.deleted,
                 row.publications,
                 row.flattening,
-                row.trimmed);
+                row.trimmed,
+                row.blockBytes);
     }
 
     /** The components that a copy can change. */
@@ -240,6 +278,7 @@ public record VolumeRow(
         Publications publications;
         boolean flattening;
         boolean trimmed;
+        int blockBytes;
 
         Draft(VolumeRow row) {
             id = row.id;
@@ -253,6 +292,7 @@ public record VolumeRow(
             publications = row.publications;
             flattening = row.flattening;
             trimmed = row.trimmed;
+            blockBytes = row.blockBytes;
         }
     }
 }

@@ -19,6 +19,7 @@ import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.EndedSnapshot;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.NewsRow;
@@ -89,11 +90,14 @@ record Column<K, V>(
     /**
      * Returns the database format that a volume's row requires. The first version would drop a
      * volume's publications, limits and key, so it must not open a database that has any. Versions
-     * of the second format would drop the rules for its mirrors.
+     * of the second format would drop the rules for its mirrors, and those of the third its block size.
      */
     private static long formatOf(VolumeRow row) {
-        if (row.policy().hasMirrorRules()) {
+        if (row.blockBytes() != VolumeRow.DEFAULT_BLOCK_BYTES) {
             return Store.FORMAT;
+        }
+        if (row.policy().hasMirrorRules()) {
+            return Store.THIRD_FORMAT;
         }
         boolean plain =
                 row.publications().equals(Publications.NONE)
@@ -145,7 +149,8 @@ record Column<K, V>(
                     id -> Keys.text(id.name()),
                     bytes -> new ServerId(Keys.text(bytes)),
                     row -> RowCodec.encode(row).toByteArray(),
-                    parser("servers", Rows.ServerRow.parser(), RowCodec::decode));
+                    parser("servers", Rows.ServerRow.parser(), RowCodec::decode),
+row -> row.nvme().isPresent() ? Store.FORMAT : Store.FIRST_FORMAT);
 
     static final Column<DeviceId, DeviceRow> DEVICES =
             new Column<>(
@@ -157,7 +162,7 @@ record Column<K, V>(
                     parser("devices", Rows.DeviceRow.parser(), RowCodec::decode),
                     row ->
                             row.deviceClass().isPresent() || row.draining()
-                                    ? Store.FORMAT
+                                    ? Store.THIRD_FORMAT
                                     : Store.FIRST_FORMAT);
 
     static final Column<DeviceId, Usage> USAGE =
@@ -254,6 +259,28 @@ record Column<K, V>(
                                     new VolumeId(Keys.last(bytes))),
                     Keys::number,
                     Keys::number);
+
+    /** A zero byte follows the host's name, as in {@link #HELD}. */
+    static final Column<HostSubsystem, Long> PUBLISHED =
+            new Column<>(
+                    Database.DEFAULT,
+                    "published",
+                    key ->
+                            Keys.join(
+                                    Keys.text(key.host() + '\0'),
+                                    Keys.pair(key.volume().value(), key.snapshotNumber())),
+                    Column::hostSubsystem,
+                    Keys::number,
+                    Keys::number,
+                    _ -> Store.FORMAT);
+
+    private static HostSubsystem hostSubsystem(byte[] key) {
+        int ids = key.length - 2 * Long.BYTES;
+        return new HostSubsystem(
+                Keys.text(Arrays.copyOf(key, ids - 1)),
+                new VolumeId(Keys.number(Arrays.copyOfRange(key, ids, key.length))),
+                Optional.of(Keys.last(key)).filter(id -> id != 0).map(SnapshotId::new));
+    }
 
     static final Column<ExtentId, VolumeId> UNSETTLED =
             new Column<>(

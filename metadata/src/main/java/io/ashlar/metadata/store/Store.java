@@ -32,7 +32,10 @@ public final class Store implements AutoCloseable {
     static final int SECOND_FORMAT = 2;
 
     /** The format of tables with device classes, draining devices or rules for mirrors. */
-    static final int FORMAT = 3;
+    static final int THIRD_FORMAT = 3;
+
+    /** The format of tables with NVMe ports, publications to NVMe hosts or 4096-byte blocks. */
+    static final int FORMAT = 4;
 
     static final byte[] FORMAT_KEY = Keys.text("format");
     private static final byte[] APPLIED_KEY = Keys.text("applied");

@@ -14,6 +14,7 @@ import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.EndedSnapshot;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.NewsRange;
@@ -91,6 +92,11 @@ record StoredTables(
     @Override
     public Table<ServerVolume, Long> held() {
         return new StoredTable<>(Column.HELD, bytes);
+    }
+
+    @Override
+    public Table<HostSubsystem, Long> published() {
+        return new StoredTable<>(Column.PUBLISHED, bytes);
     }
 
     @Override

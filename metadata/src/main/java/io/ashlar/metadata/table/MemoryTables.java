@@ -12,6 +12,7 @@ import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.EndedSnapshot;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.NewsRange;
@@ -65,6 +66,7 @@ public final class MemoryTables implements Tables {
     private final Table<DeviceId, Usage> usage = new Sorted<>(new TreeMap<>(DEVICES));
     private final Table<DeviceMirror, VolumeExtent> placed = new Sorted<>(new TreeMap<>(MIRRORS));
     private final Table<ServerVolume, Long> held = new Sorted<>(new TreeMap<>());
+    private final Table<HostSubsystem, Long> published = new Sorted<>(new TreeMap<>());
     private final Table<ExtentId, VolumeId> unsettled = new Sorted<>(new TreeMap<>());
     private final Table<SnapshotHeir, VolumeId> heirs = new Sorted<>(new TreeMap<>());
     private final Table<SnapshotKey, SnapshotRow> snapshots = new Sorted<>(new TreeMap<>());
@@ -130,6 +132,11 @@ public final class MemoryTables implements Tables {
     @Override
     public Table<ServerVolume, Long> held() {
         return held;
+    }
+
+    @Override
+    public Table<HostSubsystem, Long> published() {
+        return published;
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.EndedSnapshot;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.NewsRange;
@@ -67,6 +68,11 @@ public interface Tables extends TablesView {
 
     @Override
     Table<SnapshotHeir, VolumeId> heirs();
+
+    @Override
+    default Table<HostSubsystem, Long> published() {
+        return new AbsentTable<>();
+    }
 
     @Override
     Table<SnapshotKey, SnapshotRow> snapshots();

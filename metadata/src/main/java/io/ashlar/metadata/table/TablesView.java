@@ -12,6 +12,7 @@ import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.EndedSnapshot;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.NewsRange;
@@ -77,6 +78,14 @@ public interface TablesView {
 
     /** The clones of each snapshot: an index over {@link #volumes()}. */
     TableView<SnapshotHeir, VolumeId> heirs();
+
+    /**
+     * What is published to each NVMe host, with the publication's number: an index over {@link
+     * #volumes()} and {@link #snapshots()}.
+     */
+    default TableView<HostSubsystem, Long> published() {
+        return new AbsentTable<>();
+    }
 
     /** The snapshots, grouped by volume. */
     TableView<SnapshotKey, SnapshotRow> snapshots();

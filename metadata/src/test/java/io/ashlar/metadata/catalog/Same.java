@@ -25,6 +25,7 @@ public final class Same {
         assertEquals(rows(expected.held()), rows(actual.held()));
         assertEquals(rows(expected.unsettled()), rows(actual.unsettled()));
         assertEquals(rows(expected.heirs()), rows(actual.heirs()));
+        assertEquals(rows(expected.published()), rows(actual.published()));
         assertEquals(rows(expected.snapshots()), rows(actual.snapshots()));
         assertEquals(rows(expected.planned()), rows(actual.planned()));
         assertEquals(rows(expected.ended()), rows(actual.ended()));

@@ -12,6 +12,7 @@ import io.ashlar.common.id.KnownIds;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
+import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -46,6 +47,7 @@ import io.ashlar.metadata.model.MirrorMove;
 import io.ashlar.metadata.model.MoveView;
 import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.NewsRow;
+import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.OverrideRecord;
 import io.ashlar.metadata.model.Problem;
@@ -199,6 +201,9 @@ final class Samples {
     private static final BackupRow BACKUP =
             new BackupRow(VOLUME, SNAPSHOT, AT, "/backups", "night");
 
+    private static final NvmePort NVME = new NvmePort(new HostPort("10.0.0.1", 4420), 510);
+    private static final Publications HOSTS = Publications.NONE.with("nqn.host", true, true);
+
     static List<Event> events() {
         return List.of(
                 new Event.ClusterFormed(CLUSTER),
@@ -314,7 +319,10 @@ final class Samples {
                 new Event.DeviceDraining(DEVICE, true),
                 new Event.BalancerSwitched(false),
                 new Event.DeviceSlowChanged(DEVICE, true, "200 ms"),
-                new Event.VolumeDeleted(VOLUME, new Lease(9, Optional.empty()), false, true));
+                new Event.VolumeDeleted(VOLUME, new Lease(9, Optional.empty()), false, true),
+                new Event.NvmeAdvertised(HOLDER, Optional.of(NVME.address())),
+                new Event.NvmeAdvertised(HOLDER, Optional.empty()),
+                new Event.SnapshotPublished(VOLUME, SNAPSHOT, HOSTS));
     }
 
     static List<Command> commands() {
@@ -400,7 +408,9 @@ final class Samples {
                 new Command.DrainDevice(SERVER, DEVICE, true),
                 new Command.SwitchBalancer(false),
                 new Command.SetDeviceSlow(DEVICE, true, "200 ms"),
-                new Command.DeleteVolume("db", false, false, true));
+                new Command.DeleteVolume("db", false, false, true),
+                new Command.AdvertiseNvme(HOLDER, Optional.of(NVME.address())),
+                new Command.CreateVolume(UUID_1, "db", 1L << 30, 0, POLICY, 4096));
     }
 
     private static final ServerReport REPORT =
@@ -493,7 +503,8 @@ final class Samples {
                 new Ask.Of(new Query.ShowMaintenance(SERVER)),
                 new Ask.Of(new Query.ShowBalance(true)),
                 new Ask.Of(new Query.ShowVolume("db", true)),
-                new Ask.Of(new Query.ListVolumes(false, VolumeSelection.ALL, true)));
+                new Ask.Of(new Query.ListVolumes(false, VolumeSelection.ALL, true)),
+new Ask.Of(new Query.ListSubsystems("nqn.host")));
     }
 
     static List<Reply> replies() {
@@ -778,7 +789,14 @@ final class Samples {
                         new Answer.TablePart(
                                 List.of(
                                         new TableRow.Cluster(
-                                                ClusterRow.UNFORMED.withBalancerEnabled(false))),
-                                true)));
+                                                ClusterRow.UNFORMED.withBalancerEnabled(false))), true)),
+                new Reply.Answered(new Answer.Subsystems(List.of(
+                    new Answer.Subsystem(new SubsystemNqn(CLUSTER, VOLUME, Optional.empty()), List.of(NVME)),
+                    new Answer.Subsystem(new SubsystemNqn(CLUSTER, VOLUME, Optional.of(SNAPSHOT)), List.of())))),
+                new Reply.Answered(new Answer.TablePart(List.of(
+                    new TableRow.Cluster(ClusterRow.UNFORMED.withNextNvmeSlot(7)),
+                    new TableRow.Server(SERVER_ROW.withNvme(Optional.of(NVME))),
+                    new TableRow.Volume(VOLUME_ROW.withBlockBytes(4096)),
+                    new TableRow.Snapshot(SNAPSHOT_ROW.withPublications(HOSTS))), true)));
     }
 }

@@ -213,6 +213,24 @@ class StoreTest {
         assertEquals(3, format(checkpoint));
     }
 
+    /** An earlier version would drop the block size when it next writes the row. */
+    @Test
+    void aBlockSizeRaisesTheFormat(@TempDir Path directory) {
+        VolumeRow row =
+                new VolumeRow(new VolumeId(1), "v", 1 << 20, 1 << 20, List.of(new ExtentId(1)), new VolumePolicy(3, 1), Lease.NEVER)
+                        .withBlockBytes(4096);
+        try (Store store = Store.open(directory.resolve("live"))) {
+            store.apply(
+                    new Applied(1, 1),
+                    tables -> {
+                        tables.volumes().put(row.id(), row);
+                        return row;
+                    });
+            store.checkpoint(directory.resolve("checkpoint"));
+        }
+        assertEquals(4, format(directory.resolve("checkpoint")));
+    }
+
     private static long format(Path directory) {
         try (Database database = Database.open(directory);
                 SnapshotBytes bytes = new SnapshotBytes(database)) {

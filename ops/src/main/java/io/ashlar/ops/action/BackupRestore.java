@@ -111,6 +111,13 @@ public final class BackupRestore {
                     "volume '%s' is not encrypted: restore to a new one, with --master-key FILE"
                             .formatted(name));
         }
+        int blockBytes = backups.blockBytes(backup);
+        if (existing.volume().blockBytes() != blockBytes) {
+            throw new StorageException(
+                    ErrorCode.INVALID,
+                    "the backup has %d-byte blocks, but volume '%s' has %d-byte blocks: restore to a new one"
+                            .formatted(blockBytes, name, existing.volume().blockBytes()));
+        }
         if (existing.volume().sizeBytes() < backup.size()) {
             throw new StorageException(
                     ErrorCode.INVALID,
@@ -139,7 +146,7 @@ public final class BackupRestore {
                     "volume '%s' was encrypted when it was saved: add --master-key FILE to encrypt the new one"
                             .formatted(backup.volume()));
         }
-        new VolumeCreation(cluster).create(name, backup.size(), 0, policy);
+        new VolumeCreation(cluster).create(name, backup.size(), 0, policy, backups.blockBytes(backup));
     }
 
     private void write(String name, boolean zeroFirst) {

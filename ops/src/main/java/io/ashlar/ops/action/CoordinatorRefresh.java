@@ -2,7 +2,7 @@ package io.ashlar.ops.action;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.VolumeView;
 import java.time.Duration;
@@ -26,7 +26,7 @@ final class CoordinatorRefresh {
      *
      * @param changed the metadata group's answer to the change
      */
-    static VolumeView await(MetadataClient metadata, VolumeView changed) {
+    static VolumeView await(MetadataRequests metadata, VolumeView changed) {
         VolumeView now = changed;
         long startNanos = System.nanoTime();
         while (now.volume().outgrown()) {
@@ -40,7 +40,7 @@ final class CoordinatorRefresh {
                                         TIMEOUT.toSeconds()));
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-            now = Answers.volume(metadata.ask(new Query.ReadVolume(changed.volume().id())));
+            now = metadata.ask(new Query.ReadVolume(changed.volume().id()), Answer.Volume.class).view();
         }
         return now;
     }

@@ -6,6 +6,7 @@ import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
@@ -57,6 +58,7 @@ public final class OverwriteGuard {
      */
     public Optional<SnapshotName> prepare(
             String command, OverwritePolicy options, Runnable checkSource) {
+        requireUnpublished();
         if (!options.force()) {
             awaitUnused();
         }
@@ -68,6 +70,20 @@ public final class OverwriteGuard {
             awaitUnused(); // the check may have taken hours
         }
         return options.keepsSnapshot() ? Optional.of(keepSnapshot(command)) : Optional.empty();
+    }
+
+    /**
+     * Refuses a published volume at once. Only its nodes can write to it, and a connected node
+     * keeps the lease even while it is idle.
+     */
+    void requireUnpublished() {
+        List<Publication> publications = view().volume().publications().rows();
+        if (!publications.isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.IN_USE,
+                    "volume '%s' is published to node '%s'; run 'ashlar volume unpublish' first"
+                            .formatted(volume, publications.getFirst().node()));
+        }
     }
 
     /** Takes the snapshot {@code until-COMMAND-TIME}. */

@@ -23,6 +23,7 @@ public final class SnapshotRevert {
         VolumeExports snapshots = new VolumeExports(cluster);
         SnapshotSource before = snapshots.source(name.toString());
         OverwriteGuard guard = new OverwriteGuard(cluster, name.volume(), warnings);
+        guard.requireUnpublished();
         if (!force) {
             guard.awaitUnused();
         }

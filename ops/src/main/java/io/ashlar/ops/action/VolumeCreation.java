@@ -9,6 +9,7 @@ import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -30,23 +31,36 @@ public final class VolumeCreation {
         return masterKeys.map(file -> MasterKeys.open(file).wrap(VolumeKey.random()));
     }
 
+    /** Creates a volume with the default block size. */
+    public VolumeView create(String name, long sizeBytes, long extentBytes, VolumePolicy policy) {
+        return create(name, sizeBytes, extentBytes, policy, VolumeRow.DEFAULT_BLOCK_BYTES);
+    }
+
     /**
      * Creates a volume that reads as zeros. A metadata group of an earlier version ignores the
-     * volume key or the rules for the mirrors, and creates a volume without them; this method then
-     * deletes that volume again.
+     * volume key, the block size or the rules for the mirrors, and creates a volume without them;
+     * this method then deletes that volume again.
      *
      * @param extentBytes the extent size; 0 for the default
+     * @param blockBytes the logical block size for NVMe hosts
      * @throws StorageException {@code WRONG_VERSION} if the group ignored a setting
      */
-    public VolumeView create(String name, long sizeBytes, long extentBytes, VolumePolicy policy) {
+    public VolumeView create(String name, long sizeBytes, long extentBytes, VolumePolicy policy, int blockBytes) {
         Command command =
-                new Command.CreateVolume(UUID.randomUUID(), name, sizeBytes, extentBytes, policy);
+                new Command.CreateVolume(UUID.randomUUID(), name, sizeBytes, extentBytes, policy, blockBytes);
         VolumeView created = metadata.submit(command, Answer.Volume.class).view();
         if (!created.volume().policy().key().equals(policy.key())) {
             metadata.submit(new Command.DeleteVolume(name, false), Answer.Done.class);
             throw new StorageException(
                     ErrorCode.WRONG_VERSION,
                     "the metadata group runs a version without encrypted volumes: upgrade it");
+        }
+        if (created.volume().blockBytes() != blockBytes) {
+            metadata.submit(new Command.DeleteVolume(name, false), Answer.Done.class);
+            throw new StorageException(
+                    ErrorCode.WRONG_VERSION,
+                    "the metadata group runs a version without %d-byte blocks: upgrade it"
+                            .formatted(blockBytes));
         }
         return checkRules(created, policy);
     }

@@ -36,7 +36,7 @@ public final class VolumePolicyChange {
                     metadata.submit(new Command.ConfigureVolume(row.id(), stored, row.policy())));
             throw rulesIgnored();
         }
-        return VolumeReport.of(CoordinatorRefresh.await(metadata, changed));
+        return VolumeReport.of(CoordinatorRefresh.await(MetadataRequests.over(metadata), changed));
     }
 
     static StorageException rulesIgnored() {

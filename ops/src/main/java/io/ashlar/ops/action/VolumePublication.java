@@ -2,14 +2,23 @@ package io.ashlar.ops.action;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.PublishedName;
+import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.attach.Addresses;
 import io.ashlar.ops.report.DoneReport;
+import io.ashlar.ops.report.NbdExportReport;
+import io.ashlar.ops.report.NvmeReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +27,10 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Grants and revokes a Kubernetes node's access to a volume. */
+/**
+ * Grants and revokes a node's access to a volume. A node is an NBD client or an NVMe host. Hosts
+ * can also be granted access to a snapshot, which is named {@code VOLUME@SNAPSHOT}.
+ */
 public final class VolumePublication {
 
     private static final Logger LOG = LoggerFactory.getLogger(VolumePublication.class);
@@ -50,6 +62,81 @@ public final class VolumePublication {
         return new PublishedName(volume, publication.number()).toString();
     }
 
+    /** Publishes the volume to an NBD client, and waits until the coordinator enforces that. */
+    public NbdExportReport publishToNode(String node, boolean readOnly, boolean shared) {
+        if (Publications.isHost(node)) {
+            throw new StorageException(
+                    ErrorCode.INVALID, "'%s' is an NQN: publish to it with --host".formatted(node));
+        }
+        String export = Answers.retryWhileUnavailable(() -> publish(node, readOnly, shared));
+        VolumeView view = enforced(metadata.volume(volume));
+        List<String> uris =
+                Addresses.of(view, servers()).stream()
+                        .map(address -> "nbd://" + address + "/" + export)
+                        .toList();
+        return new NbdExportReport(volume, node, readOnly, export, uris);
+    }
+
+    /**
+     * Publishes the volume or snapshot to an NVMe host, and waits until the coordinator enforces
+     * that. Repeating the call changes nothing.
+     */
+    public NvmeReport publishToHost(String hostNqn, boolean readOnly, boolean shared) {
+        if (!Publications.isHost(hostNqn)) {
+            throw new StorageException(
+                    ErrorCode.INVALID,
+                    "'%s' is not an NQN, which starts with 'nqn.': see /etc/nvme/hostnqn on the host"
+                            .formatted(hostNqn));
+        }
+        // A metadata group without support for NVMe would take the host for an NBD client. It
+        // cannot have recorded an NVMe address.
+        List<ServerRow> servers = servers();
+        if (servers.stream().allMatch(server -> server.nvme().isEmpty())) {
+            throw new StorageException(
+                    ErrorCode.CONFLICT,
+                    "no server listens for NVMe: start the servers with --nvme HOST, after all metadata peers run this version");
+        }
+        Command command = new Command.PublishVolume(volume, hostNqn, readOnly, shared);
+        VolumeView view =
+                Answers.retryWhileUnavailable(() -> metadata.submit(command, Answer.Volume.class))
+                        .view();
+        if (SnapshotName.of(volume).isEmpty()) {
+            enforced(view);
+        }
+        ClusterId cluster = metadata.ask(new Query.ShowStatus(true), Answer.Status.class).cluster();
+        return NvmeReport.of(cluster, view, servers).stream()
+                .filter(report -> report.name().equals(volume) && report.host().equals(hostNqn))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private List<ServerRow> servers() {
+        return metadata.ask(new Query.ListServers(), Answer.Servers.class).servers();
+    }
+
+    /** Does not wait for a dead coordinator: its successor starts with the current list. */
+    private VolumeView enforced(VolumeView view) {
+        boolean coordinated =
+                view.volume().lease().holder().filter(holder -> isAlive(view, holder)).isPresent();
+        return coordinated ? CoordinatorRefresh.await(metadata, view) : view;
+    }
+
+    private static boolean isAlive(VolumeView view, Holder holder) {
+        ServerRow server = view.servers().get(holder.server());
+        return server != null
+                && server.state() == ServerState.ALIVE
+                && server.nonce() == holder.nonce();
+    }
+
+    private Publications publications() {
+        Optional<SnapshotName> snapshot = SnapshotName.of(volume);
+        if (snapshot.isEmpty()) {
+            return metadata.volume(volume).volume().publications();
+        }
+        VolumeView view = metadata.volumeOrRetained(snapshot.get().volume());
+        return VolumeExports.taken(view, snapshot.get()).publications();
+    }
+
     /** Does not refuse the publication, so that read-only pods can start during an upgrade. */
     private void warnIfNotEnforced(String node) {
         List<String> old =
@@ -72,9 +159,7 @@ public final class VolumePublication {
      */
     public void unpublish(String node) {
         long number =
-                metadata.volume(volume)
-                        .volume()
-                        .publications()
+publications()
                         .of(node)
                         .map(Publication::number)
                         .orElse(0L);
@@ -92,12 +177,14 @@ public final class VolumePublication {
      */
     public DoneReport revoke(Optional<String> node, UnaryOperator<String> nodeId) {
         List<String> nodes =
-                metadata.volume(volume).volume().publications().rows().stream()
+                publications().rows().stream()
                         .map(Publication::node)
                         .toList();
         String id = node.map(name -> find(nodes, name, nodeId.apply(name))).orElse("");
         metadata.submit(new Command.UnpublishVolume(volume, id, 0), Answer.Volume.class);
-        awaitCoordinator();
+        if (SnapshotName.of(volume).isEmpty()) {
+            awaitCoordinator();
+        }
         return new DoneReport("unpublished", volume);
     }
 

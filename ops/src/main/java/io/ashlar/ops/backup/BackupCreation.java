@@ -202,6 +202,6 @@ final class BackupCreation {
         return new Root(
                 backup,
                 new Root.Extension(
-                        roots.nextSequence(), baseline.timeline(), baseline.isFull(), savedBytes));
+                        roots.nextSequence(), baseline.timeline(), baseline.isFull(), savedBytes, source.blockBytes()));
     }
 }

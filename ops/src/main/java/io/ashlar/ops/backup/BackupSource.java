@@ -25,6 +25,9 @@ interface BackupSource {
 
     boolean encrypted();
 
+    /** The volume's logical block size. */
+    int blockBytes();
+
     SnapshotRow snapshot();
 
     /** Reports, in order, the ranges that have data. All other bytes are zeros. */

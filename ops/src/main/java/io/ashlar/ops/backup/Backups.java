@@ -178,6 +178,22 @@ public final class Backups implements AutoCloseable {
     }
 
     /**
+     * Returns the logical block size of the volume that a backup was made of.
+     *
+     * @throws StorageException {@code NOT_FOUND} if the backup was deleted
+     */
+    public int blockBytes(Backup backup) {
+        return Roots.read(store(backup.volume()), backup.name(), true)
+                .filter(root -> root.isVersionOf(backup))
+                .map(root -> root.extension().blockBytes())
+                .orElseThrow(() ->
+                        new StorageException(
+                                ErrorCode.NOT_FOUND,
+                                "backup '%s@%s' was deleted meanwhile"
+                                        .formatted(backup.volume(), backup.name())));
+    }
+
+    /**
      * Backs up a snapshot. It sends the blocks that have changed since the last backup of the
      * volume, and those that are missing or damaged in that backup. It resumes an interrupted
      * backup, even if that was a backup of an earlier snapshot.

@@ -20,6 +20,11 @@ record ClusterSnapshot(ClusterId cluster, SnapshotSource source) implements Back
     }
 
     @Override
+    public int blockBytes() {
+        return source.volume().volume().blockBytes();
+    }
+
+    @Override
     public SnapshotRow snapshot() {
         return source.snapshot();
     }

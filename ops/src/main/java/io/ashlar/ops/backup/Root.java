@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.model.VolumeRow;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
@@ -20,7 +21,7 @@ import java.util.TreeMap;
  */
 record Root(Backup backup, Extension extension) {
     /**
-     * The second JSON document of a root. If a root has none, all values are zero or false.
+     * The second JSON document of a root. If a root has none, all values are read as zero or false.
      *
      * @param sequence a number higher than that of every backup that existed under this volume name
      *     when this backup began
@@ -28,9 +29,14 @@ record Root(Backup backup, Extension extension) {
      *     an earlier state, after which its snapshot ids and write positions repeat
      * @param full whether the backup shares no data with an earlier one
      * @param savedBytes in a checkpoint, the offset below which the map is complete
+     * @param blockBytes the volume's logical block size; 0 stands for 512
      */
-    record Extension(long sequence, int timeline, boolean full, long savedBytes) {
-        static final Extension NONE = new Extension(0, 0, false, 0);
+    record Extension(long sequence, int timeline, boolean full, long savedBytes, int blockBytes) {
+        static final Extension NONE = new Extension(0, 0, false, 0, 0);
+
+        Extension {
+            blockBytes = blockBytes == 0 ? VolumeRow.DEFAULT_BLOCK_BYTES : blockBytes;
+        }
     }
 
     /**

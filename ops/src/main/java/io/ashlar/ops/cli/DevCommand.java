@@ -61,7 +61,7 @@ final class DevCommand implements Runnable {
             paramLabel = "PORT",
             defaultValue = "10600",
             description =
-                    "The start of the port range. The NBD ports start at PORT+201 "
+                    "The start of the port range. The NVMe ports start at PORT+151, and the NBD ports at PORT+201 "
                             + "(default: ${DEFAULT-VALUE}).")
     private int basePort;
 
@@ -147,11 +147,12 @@ final class DevCommand implements Runnable {
     private void welcome(EmbeddedCluster cluster, long nanos) {
         out.printf(
                 "A cluster of three metadata peers and three servers is ready after"
-                        + " %.1f s.%n  data      %s%n  metadata  %s%n  NBD       %s%n",
+                        + " %.1f s.%n  data      %s%n  metadata  %s%n  NBD       %s%n  NVMe      %s%n",
                 nanos / 1e9,
                 directory.toAbsolutePath(),
                 list(cluster.group()),
-                list(cluster.nbd()));
+                list(cluster.nbd()),
+list(cluster.nvme()));
         HostPort first = cluster.nbd().getFirst();
         for (VolumeRow volume : volumes()) {
             out.printf(

@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -155,6 +156,8 @@ final class ServerCommand implements Runnable {
                             + "matches any client or volume.")
     private Optional<Path> nbdAccess = Optional.empty();
 
+    @Mixin private final NvmeOptions nvme = new NvmeOptions();
+
     @Option(
             names = "--master-key",
             paramLabel = "FILE",
@@ -250,7 +253,7 @@ final class ServerCommand implements Runnable {
                         () -> ServerProcess.start(config, session.namedGroup()));
         var _ = process.replaced().thenRun(() -> System.exit(1));
         endpoint.serve(
-                "server " + name + " on nbd://" + process.nbd(),
+                "server " + name + " on nbd://" + process.nbd() + process.nvme().map(at -> " and NVMe " + at).orElse(""),
                 readyFile,
                 process,
                 process::exportMetrics,
@@ -288,7 +291,8 @@ final class ServerCommand implements Runnable {
                     new ServerConfig.Advertised(advertisePeer, advertiseNbd),
                     directWrites == OnOff.ON,
                     inlineIo == OnOff.ON,
-                    Duration.ofSeconds(leaseFollowDelay));
+                    Duration.ofSeconds(leaseFollowDelay),
+nvme.config());
         } catch (IllegalArgumentException e) {
             throw new StorageException(ErrorCode.INVALID, String.valueOf(e.getMessage()), e);
         }

@@ -44,6 +44,7 @@ import io.ashlar.ops.report.FlattenReport;
 import io.ashlar.ops.report.JsonPages;
 import io.ashlar.ops.report.OverrideReport;
 import io.ashlar.ops.report.RekeyReport;
+import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.VolumeReport;
 import io.ashlar.ops.report.VolumesReport;
 import java.io.PrintWriter;
@@ -81,8 +82,7 @@ final class VolumeCommands {
                             required = true,
                             paramLabel = "SIZE",
                             description =
-                                    "The volume's size, for example 2GiB. It must be a multiple of 512 "
-                                            + "bytes.")
+                                    "The volume's size, for example 2GiB. It must be a multiple of the block size.")
                     ByteSize size,
             @Mixin PolicyOptions policy,
             @Option(
@@ -94,6 +94,13 @@ final class VolumeCommands {
                                             + "on servers (default: 16GiB).")
                     ByteSize extentSize,
             @Option(
+                            names = "--block-size",
+                            defaultValue = "512",
+                            paramLabel = "BYTES",
+                            description =
+                                    "The logical block size that NVMe hosts see, 512 or 4096. It cannot be changed later (default: ${DEFAULT-VALUE}).")
+                    int blockBytes,
+            @Option(
                             names = "--master-key",
                             paramLabel = "FILE",
                             description =
@@ -103,7 +110,7 @@ final class VolumeCommands {
         Optional<WrappedKey> key = VolumeCreation.newKey(masterKey);
         VolumePolicy wanted = policy.of(DEFAULT_POLICY).withKey(key);
         VolumeView created =
-                new VolumeCreation(session).create(name, size.bytes(), extentSize.bytes(), wanted);
+                new VolumeCreation(session).create(name, size.bytes(), extentSize.bytes(), wanted, blockBytes);
         if (!created.volume().policy().equals(wanted)) {
             throw new StorageException(
                     ErrorCode.WRONG_VERSION,
@@ -214,7 +221,7 @@ final class VolumeCommands {
                 session.withClient(metadata -> {
                     VolumeView view = Answers.volume(metadata.ask(new ShowVolume(name, deleted)));
                     VolumeReport report =
-                            VolumeReport.of(view).withBackups(metadata).withEnforcement(metadata);
+                            VolumeReport.of(view).withBackups(metadata).withEnforcement(metadata).withHosts(view, metadata);
                     return view.volume()
                             .origin()
                             .map(origin -> report.ofClone(name(metadata, origin)))
@@ -236,15 +243,14 @@ final class VolumeCommands {
     @Command(
             name = "grow",
             description =
-                    "Grows a volume without disrupting its clients. They see the new "
-                            + "size when they reconnect.")
+                    "Grows a volume without disrupting its clients. NVMe hosts see the new size at once, and NBD clients when they reconnect.")
     void grow(
             @Parameters(paramLabel = "NAME") String name,
             @Option(
                             names = "--size",
                             required = true,
                             paramLabel = "SIZE",
-                            description = "The new total size. It must be a multiple of 512 bytes.")
+                            description = "The new total size. It must be a multiple of the block size.")
                     ByteSize size,
             @Option(names = "--reconnect", description = "Runs 'volume reconnect' afterwards.")
                     boolean reconnect) {
@@ -334,7 +340,7 @@ final class VolumeCommands {
     @Command(
             name = "reconnect",
             description = {
-                "Closes all client connections to a volume after their in-flight "
+                "Closes all NBD connections to a volume after their in-flight "
                         + "requests complete.",
                 "Clients that reconnect, such as qemu with reconnect-delay, then "
                         + "see the volume's current size."
@@ -344,19 +350,58 @@ final class VolumeCommands {
     }
 
     @Command(
-            name = "unpublish",
+            name = "publish",
             description = {
-                "Revokes Kubernetes nodes' access to a volume, for when Kubernetes "
-                        + "itself no longer can.",
-                "Pods that still use the volume get I/O errors. Afterwards any "
-                        + "client may attach it."
+                "Grants an NVMe host or an NBD client access to a volume, and prints how to attach it.",
+                "Afterwards only the clients to which it is published may use the volume. A snapshot can be published to NVMe hosts, and is read-only."
             })
-    void unpublish(
-            @Parameters(paramLabel = "NAME") String name,
+    void publish(
+            @Parameters(paramLabel = "NAME[@SNAPSHOT]") String name,
+            @Option(
+                            names = "--host",
+                            paramLabel = "NQN",
+                            description = "The NVMe host, by the NQN in its /etc/nvme/hostnqn.")
+                    Optional<String> host,
             @Option(
                             names = "--node",
                             paramLabel = "NODE",
-                            description = "Revokes only this node's access (default: all nodes).")
+                            description = "An NBD client instead, by a name of your choice.")
+                    Optional<String> node,
+            @Option(names = "--read-only", description = "Refuses this client's writes.")
+                    boolean readOnly,
+            @Option(
+                            names = "--shared",
+                            description = "Allows further publications that are also shared.")
+                    boolean shared,
+            @Option(names = "--json", description = "The same as '-o json'.") boolean json) {
+        session.format(json ? OutputFormat.JSON : session.format());
+        if (host.isPresent() == node.isPresent()) {
+            throw new StorageException(ErrorCode.INVALID, "add either --host NQN or --node NODE");
+        }
+        Report report =
+                session.withClient(metadata -> {
+                    VolumePublication publication =
+                            new VolumePublication(MetadataRequests.over(metadata), name);
+                    return host.isPresent()
+                            ? publication.publishToHost(host.get(), readOnly, shared)
+                            : publication.publishToNode(node.orElseThrow(), readOnly, shared);
+                });
+        session.print(report);
+    }
+
+    @Command(
+            name = "unpublish",
+            description = {
+                "Revokes the access of NVMe hosts, NBD clients or Kubernetes nodes to a volume or snapshot.",
+                "Clients that still use it get I/O errors. After the last publication has ended, any NBD client may attach the volume."
+            })
+    void unpublish(
+            @Parameters(paramLabel = "NAME[@SNAPSHOT]") String name,
+            @Option(
+                            names = {"--node", "--host"},
+                            paramLabel = "NODE",
+                            description =
+                                    "Revokes only the access of this node, or of the NVMe host with this NQN (default: all).")
                     Optional<String> node) {
         session.print(
                 session.withClient(metadata ->

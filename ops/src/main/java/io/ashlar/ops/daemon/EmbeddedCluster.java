@@ -3,6 +3,7 @@ package io.ashlar.ops.daemon;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.message.Timing;
+import io.ashlar.dataplane.server.NvmeConfig;
 import io.ashlar.dataplane.server.Security;
 import io.ashlar.dataplane.server.ServerConfig;
 import io.ashlar.dataplane.server.ServerConfig.OneDevice;
@@ -30,10 +31,12 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     /**
      * The offset of the servers' inter-server ports from the base port. Metadata peers listen from
-     * base + 1, servers from base + 101, and NBD from base + 201, as in ops/local-cluster.
+     * base + 1, servers from base + 101, NVMe from base + 151, and NBD from base + 201, as in
+     * ops/local-cluster.
      */
     private static final int PEER_PORTS = 100;
 
+    private static final int NVME_PORTS = 150;
     private static final int NBD_PORTS = 200;
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedCluster.class);
 
@@ -41,6 +44,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     private final List<AutoCloseable> servers = new ArrayList<>();
     private final List<HostPort> group;
     private final List<HostPort> nbd = new ArrayList<>();
+    private final List<HostPort> nvme = new ArrayList<>();
 
     private EmbeddedCluster(int basePort) {
         group = members().mapToObj(i -> local(basePort + i)).toList();
@@ -84,6 +88,7 @@ public final class EmbeddedCluster implements AutoCloseable {
                     ServerProcess server = ServerProcess.start(config, group);
                     servers.add(server);
                     nbd.add(server.nbd());
+                    server.nvme().ifPresent(nvme::add);
                 });
     }
 
@@ -105,7 +110,8 @@ public final class EmbeddedCluster implements AutoCloseable {
                 ServerConfig.DEFAULT_RESYNC,
                 ServerConfig.Scrub.DEFAULT,
                 Security.NONE,
-                ServerConfig.DEFAULT_MAP);
+                ServerConfig.DEFAULT_MAP)
+.withNvme(Optional.of(new NvmeConfig(local(basePort + NVME_PORTS + number))));
     }
 
     private static IntStream members() {
@@ -124,6 +130,11 @@ public final class EmbeddedCluster implements AutoCloseable {
     /** The NBD addresses of the servers. Clients may use any of them. */
     public List<HostPort> nbd() {
         return List.copyOf(nbd);
+    }
+
+    /** The NVMe over TCP addresses of the servers. */
+    public List<HostPort> nvme() {
+        return List.copyOf(nvme);
     }
 
     /** Stops the servers, then the metadata peers. */

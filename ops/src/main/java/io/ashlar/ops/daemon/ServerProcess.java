@@ -14,6 +14,7 @@ import io.ashlar.metadata.raft.RaftMetadataClient;
 import io.ashlar.metadata.raft.SharedRegistries;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -111,6 +112,11 @@ public final class ServerProcess implements AutoCloseable {
     /** The address on which the server accepts NBD clients. */
     public HostPort nbd() {
         return server.nbdAddress();
+    }
+
+    /** The address on which the server accepts NVMe hosts, if it does. */
+    public Optional<HostPort> nvme() {
+        return server.nvmeAddress();
     }
 
     @Override

@@ -35,6 +35,7 @@ public record ServersReport(List<Server> servers, List<Warning> problems) implem
      * @param version its software version, if reported
      * @param unreached the live servers that it cannot reach
      * @param maintenance its maintenance window, if it has one
+     * @param nvme the {@code host:port} that NVMe hosts connect to, if it listens for them
      */
     public record Server(
             String name,
@@ -47,8 +48,9 @@ public record ServersReport(List<Server> servers, List<Warning> problems) implem
             long mirrors,
             Optional<String> version,
             List<Unreached> unreached,
-            Optional<Maintenance> maintenance) {
-        /** Creates a server that is not in maintenance mode. */
+            Optional<Maintenance> maintenance,
+Optional<String> nvme) {
+        /** Creates a server that is not in maintenance mode, and does not listen for NVMe. */
         public Server(
                 String name,
                 String zone,
@@ -71,7 +73,7 @@ public record ServersReport(List<Server> servers, List<Warning> problems) implem
                     mirrors,
                     version,
                     unreached,
-                    Optional.empty());
+                    Optional.empty(), Optional.empty());
         }
     }
 
@@ -176,7 +178,8 @@ public record ServersReport(List<Server> servers, List<Warning> problems) implem
                         .map(u ->
                                 new Unreached(u.server().name(), u.since().toSeconds(), u.reason()))
                         .toList(),
-                row.maintenance().map(Maintenance::of));
+                row.maintenance().map(Maintenance::of),
+row.nvme().map(port -> port.address().toString()));
     }
 
     private static Device device(DeviceRow row, Usage usage, ServerReport report) {
@@ -196,21 +199,25 @@ public record ServersReport(List<Server> servers, List<Warning> problems) implem
 
     @Override
     public String text() {
-        TextTable table =
-                new TextTable(
-                        "SERVER", "STATE", "ZONE", "PEER", "NBD", "MIRRORS", "DEVICES", "VERSION");
+        boolean nvme = servers.stream().anyMatch(server -> server.nvme.isPresent());
+        List<String> titles = new ArrayList<>(List.of("SERVER", "STATE", "ZONE", "PEER", "NBD"));
+        if (nvme) {
+            titles.add("NVME");
+        }
+        titles.addAll(List.of("MIRRORS", "DEVICES", "VERSION"));
+        TextTable table = new TextTable(titles.toArray(String[]::new));
         for (Server s : servers) {
-            table.row(
-                    s.name,
-                    state(s),
-                    s.zone,
-                    s.peer,
-                    s.nbd,
-                    Long.toString(s.mirrors),
+            List<String> cells = new ArrayList<>(List.of(s.name, state(s), s.zone, s.peer, s.nbd));
+            if (nvme) {
+                cells.add(s.nvme.orElse(""));
+            }
+            cells.add(Long.toString(s.mirrors));
+            cells.add(
                     s.devices.stream()
                             .map(ServersReport::described)
-                            .collect(Collectors.joining(", ")),
-                    s.version.orElse(""));
+                            .collect(Collectors.joining(", ")));
+            cells.add(s.version.orElse(""));
+            table.row(cells.toArray());
         }
         return table + Warning.text(problems);
     }

@@ -52,6 +52,9 @@ import java.util.stream.Collectors;
  * @param publications the nodes that may use the volume; empty if any client may
  * @param readOnlyNotEnforcedBy the live servers that would accept writes from a read-only node;
  *     filled in only for {@code volume show}
+ * @param blockSize the logical block size for NVMe hosts, in bytes
+ * @param nvme the publications of the volume and its snapshots to NVMe hosts; filled in only for
+ *     {@code volume show} and the console
  */
 public record VolumeReport(
         String name,
@@ -74,7 +77,9 @@ public record VolumeReport(
         boolean strictZones,
         int minCopies,
         List<Publication> publications,
-        List<String> readOnlyNotEnforcedBy)
+        List<String> readOnlyNotEnforcedBy,
+int blockSize,
+List<NvmeReport> nvme)
         implements Report {
 
     /** Creates a report without backup information or placement rules. */
@@ -113,8 +118,7 @@ public record VolumeReport(
                 Optional.empty(),
                 false,
                 1,
-                List.of(),
-                List.of());
+List.of(), List.of(), VolumeRow.DEFAULT_BLOCK_BYTES, List.of());
     }
 
     /** A node that may use the volume, and the NBD export name that it attaches. */
@@ -232,8 +236,7 @@ public record VolumeReport(
                                         row.node(),
                                         new PublishedName(volume.name(), row.number()).toString(),
                                         row.readOnly()))
-                        .toList(),
-                List.of());
+.toList(), List.of(), volume.blockBytes(), List.of());
     }
 
     /** A copy that names the servers which do not enforce the volume's read-only publications. */
@@ -241,14 +244,7 @@ public record VolumeReport(
         if (publications.stream().noneMatch(Publication::readOnly)) {
             return this;
         }
-        Answer.Servers servers =
-                switch (metadata.ask(new Query.ListServers(true))) {
-                    case Answer.Servers found -> found;
-                    case Answer.Rejected no -> throw new StorageException(no.code(), no.message());
-                    case Answer other ->
-                            throw new IllegalStateException(
-                                    "unexpected answer to ListServers: " + other);
-                };
+        Answer.Servers servers = ask(metadata, new Query.ListServers(true), Answer.Servers.class);
         return new VolumeReport(
                 name,
                 id,
@@ -270,7 +266,29 @@ public record VolumeReport(
                 strictZones,
                 minCopies,
                 publications,
-                servers.below(ServerReport.READ_ONLY_PUBLICATIONS));
+                servers.below(ServerReport.READ_ONLY_PUBLICATIONS), blockSize, nvme);
+    }
+
+    /** A copy that says how NVMe hosts attach the volume and its snapshots. */
+    public VolumeReport withHosts(VolumeView view, MetadataClient metadata) {
+        if (view.volume().publications().hosts().isEmpty()
+                && view.snapshots().stream().allMatch(row -> row.publications().rows().isEmpty())) {
+            return this;
+        }
+        List<NvmeReport> hosts =
+                NvmeReport.of(
+                        ask(metadata, new Query.ShowStatus(true), Answer.Status.class).cluster(),
+                        view,
+                        ask(metadata, new Query.ListServers(), Answer.Servers.class).servers());
+        return new VolumeReport(name, id, size, extentSize, minInSync, coordinator, epoch, uris, extents, mirrors, snapshots, limits, origin, masterKey, lastBackup, backupSchedules, deviceClass, strictZones, minCopies, publications, readOnlyNotEnforcedBy, blockSize, hosts);
+    }
+
+    private static <A extends Answer> A ask(MetadataClient metadata, Query query, Class<A> expected) {
+        Answer answer = metadata.ask(query);
+        if (answer instanceof Answer.Rejected(ErrorCode code, String message)) {
+            throw new StorageException(code, message);
+        }
+        return expected.cast(answer);
     }
 
     /** A copy that names the clone's parent snapshot. */
@@ -296,7 +314,7 @@ public record VolumeReport(
                 strictZones,
                 minCopies,
                 publications,
-                readOnlyNotEnforcedBy);
+                readOnlyNotEnforcedBy, blockSize, nvme);
     }
 
     /**
@@ -341,7 +359,7 @@ public record VolumeReport(
                 strictZones,
                 minCopies,
                 publications,
-                readOnlyNotEnforcedBy);
+                readOnlyNotEnforcedBy, blockSize, nvme);
     }
 
     private static List<String> uris(VolumeView view) {
@@ -462,7 +480,9 @@ public record VolumeReport(
         """
                         .formatted(volume, sets, places, String.join("\n", uris), decisions())
                 + origin.map(from -> "\n\nclone of\n" + from).orElse("")
+                + (blockSize == VolumeRow.DEFAULT_BLOCK_BYTES ? "" : "\n\nblock size\n" + blockSize + " bytes")
                 + published()
+                + hosts()
                 + rules()
                 + limits.map(set -> "\n\nlimit for all clients\n" + set.text()).orElse("")
                 + masterKey.map(key -> "\n\nencrypted\nmaster key " + key).orElse("")
@@ -485,6 +505,15 @@ public record VolumeReport(
                         ? ""
                         : "\nwarning: these servers do not enforce read-only access until they are upgraded: "
                                 + String.join(", ", readOnlyNotEnforcedBy));
+    }
+
+    private String hosts() {
+        if (nvme.isEmpty()) {
+            return "";
+        }
+        TextTable table = new TextTable("NAME", "HOST", "SUBSYSTEM", "DEVICE");
+        nvme.forEach(row -> table.row(row.name(), row.host(), row.subsystem(), row.device()));
+        return "\n\nNVMe, at " + String.join(", ", nvme.getFirst().addresses()) + "\n" + table;
     }
 
     private String rules() {

@@ -124,6 +124,8 @@ function detail() {
       element('thead', {}, element('tr', {}, ...['Mirror on', 'Extent', 'State'].map((title) => element('th', { scope: 'col' }, title)))),
       element('tbody', {}, ...mirrors)),
     element('p', {}, 'Attach at ', ...volume.uris.flatMap((uri, i) => [i ? ' or ' : '', element('code', {}, uri)])),
+    ...volume.nvme.slice(0, STEP).map(({ name, host, addresses }) => element('p', {},
+      `${name} is published to the NVMe host `, element('code', {}, host), ` at ${addresses.join(', ')}.`)),
   ];
 }
 

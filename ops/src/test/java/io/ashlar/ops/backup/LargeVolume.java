@@ -103,6 +103,11 @@ final class LargeVolume implements BackupSource {
     }
 
     @Override
+    public int blockBytes() {
+        return 512;
+    }
+
+    @Override
     public boolean encrypted() {
         return false;
     }

@@ -36,6 +36,7 @@ final class ModelVolume {
     private final NavigableMap<Long, Change> blocks = new TreeMap<>();
     private long seq;
     private long snapshots;
+    int blockBytes = 512;
 
     ModelVolume() {
         this(CLUSTER, 1);
@@ -81,15 +82,17 @@ final class ModelVolume {
                         SIZE,
                         time.toEpochMilli(),
                         List.of(new ExtentCut(new ExtentId(1), 1, seq)));
-        return new Snapshot(cluster, row, new TreeMap<>(blocks));
+        return new Snapshot(cluster, row, blockBytes, new TreeMap<>(blocks));
     }
 
     static final class Snapshot implements BackupSource {
         private final ClusterId cluster;
         private final SnapshotRow row;
+        private final int blockBytes;
         private final NavigableMap<Long, Change> blocks;
 
-        private Snapshot(ClusterId cluster, SnapshotRow row, NavigableMap<Long, Change> blocks) {
+        private Snapshot(ClusterId cluster, SnapshotRow row, int blockBytes, NavigableMap<Long, Change> blocks) {
+            this.blockBytes = blockBytes;
             this.cluster = cluster;
             this.row = row;
             this.blocks = blocks;
@@ -103,6 +106,11 @@ final class ModelVolume {
         @Override
         public String volume() {
             return NAME;
+        }
+
+        @Override
+        public int blockBytes() {
+            return blockBytes;
         }
 
         @Override

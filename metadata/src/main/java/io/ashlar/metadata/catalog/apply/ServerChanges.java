@@ -5,12 +5,15 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
 import io.ashlar.metadata.catalog.rules.MaintenanceRule;
+import io.ashlar.metadata.catalog.rules.NvmeSlots;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.table.Tables;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
@@ -37,19 +40,43 @@ final class ServerChanges {
                 return new Stale("device " + device.id() + " was registered meanwhile");
             }
         }
-        // Draining flags, maintenance mode and device classes survive a restart, even if they were
-        // set after this event was planned.
+        // Draining flags, maintenance mode, NVMe ports and device classes survive a restart, even
+        // if they were set after this event was planned.
         boolean draining = known.filter(ServerRow::draining).isPresent();
         tables.servers()
                 .put(
                         next.id(),
                         next.withDraining(draining)
-                                .withMaintenance(known.flatMap(ServerRow::maintenance)));
+                                .withMaintenance(known.flatMap(ServerRow::maintenance))
+.withNvme(known.flatMap(ServerRow::nvme)));
         for (DeviceRow d : e.devices()) {
             tables.devices()
                     .put(d.id(), tables.devices().get(d.id()).map(d::withSettingsOf).orElse(d));
         }
         return new Applied(new Answer.Registered(tables.cluster().id().orElseThrow()));
+    }
+
+    static ApplyResult nvmeAdvertised(Tables tables, Event.NvmeAdvertised e) {
+        ServerId id = e.process().server();
+        Optional<ServerRow> row =
+                tables.servers().get(id).filter(r -> r.nonce() == e.process().nonce());
+        if (row.isEmpty()) {
+            return new Stale("server " + id + " was registered or removed meanwhile");
+        }
+        Optional<NvmePort> port = Optional.empty();
+        if (e.address().isPresent()) {
+            OptionalInt slot = NvmeSlots.of(tables, row.get());
+            if (slot.isEmpty()) {
+                return new Stale("the last NVMe slot was taken meanwhile");
+            }
+            if (row.get().nvme().isEmpty()) {
+                int next = (slot.getAsInt() + 1) % NvmePort.SLOTS;
+                tables.putCluster(tables.cluster().withNextNvmeSlot(next));
+            }
+            port = Optional.of(new NvmePort(e.address().get(), slot.getAsInt()));
+        }
+        tables.servers().put(id, row.get().withNvme(port));
+        return new Applied(new Answer.Done());
     }
 
     static ApplyResult slow(Tables tables, Event.DeviceSlowChanged e) {

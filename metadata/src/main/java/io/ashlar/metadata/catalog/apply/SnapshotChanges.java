@@ -97,6 +97,19 @@ final class SnapshotChanges {
         return new Applied(new Answer.Done());
     }
 
+    static ApplyResult published(Tables tables, Event.SnapshotPublished e) {
+        Optional<SnapshotRow> row =
+                tables.snapshots()
+                        .get(new SnapshotKey(e.volume(), e.snapshot()))
+                        .filter(s -> !s.deleted())
+                        .filter(s -> s.publications().changes() == e.next().changes() - 1);
+        if (row.isEmpty()) {
+            return new Stale("snapshot " + e.snapshot() + " is gone, or was published meanwhile");
+        }
+        tables.snapshots().put(row.get().key(), row.get().withPublications(e.next()));
+        return new Applied(new Answer.Volume(Views.volume(tables, e.volume()).orElseThrow()));
+    }
+
     /** Removes snapshot rows, and records their removal. */
     static void end(Tables tables, List<SnapshotRow> snapshots) {
         for (SnapshotRow row : snapshots) {

@@ -71,7 +71,8 @@ final class ClonePlans {
                         parent.extentBytes(),
                         // Inherited blocks are encrypted with the parent's key, and are copied
                         // without re-encryption.
-                        c.policy().withKey(parent.policy().key())),
+                        c.policy().withKey(parent.policy().key()),
+parent.blockBytes()),
                 Optional.of(origin));
     }
 

@@ -78,6 +78,7 @@ public final class CommandPlanner {
             case Command.UnpublishVolume c -> PublicationPlans.unpublish(tables, c);
             case Command.DeleteVolume c -> VolumePlans.delete(tables, c);
             case Command.RegisterServer c -> ServerPlans.register(tables, leader, c);
+            case Command.AdvertiseNvme c -> ServerPlans.advertiseNvme(tables, c);
             case Command.SetDeviceSlow c -> ServerPlans.slow(tables, c);
             case Command.ReportDevice c -> ServerPlans.report(tables, c);
             case Command.RecordFlushes c -> RollbackPlans.recordFlushes(tables, c);

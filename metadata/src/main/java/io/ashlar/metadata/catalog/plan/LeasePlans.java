@@ -61,6 +61,7 @@ final class LeasePlans {
      * snapshots, it would resync mirrors without their snapshots. Without support for publications,
      * it would admit every client. Without support for encryption, it would store plaintext.
      * Without support for a minimum number of copies, it would acknowledge writes on fewer.
+     * Without support for NVMe, it would not fence a host's abandoned paths.
      */
     private static void checkAbilities(
             TablesView tables, LeaderView leader, VolumeRow volume, ServerId server) {
@@ -98,6 +99,14 @@ final class LeasePlans {
             throw new Refusal(
                     ErrorCode.WRONG_VERSION,
                     "volume '%s' is published to nodes, and server '%s' runs a version that does not restrict access to them: upgrade it"
+                            .formatted(volume.name(), server));
+        }
+        if (report != null
+                && report.abilities() < ServerReport.NVME
+                && !volume.publications().hosts().isEmpty()) {
+            throw new Refusal(
+                    ErrorCode.WRONG_VERSION,
+                    "volume '%s' is published to NVMe hosts, and server '%s' runs a version without NVMe: upgrade it"
                             .formatted(volume.name(), server));
         }
     }

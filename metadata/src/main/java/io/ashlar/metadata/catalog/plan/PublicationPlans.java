@@ -1,6 +1,7 @@
 package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Decision.Answered;
@@ -12,86 +13,161 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
+import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Validates the commands that grant a node (a client machine) access to a volume or revoke that
  * access, and turns them into log events. Such a grant is called a publication. Once a volume has
- * publications, only those nodes may use it.
+ * publications, only those nodes may use it. A snapshot can be published to NVMe hosts, which
+ * cannot read it otherwise.
  */
 final class PublicationPlans {
 
     private static final int MAX_NODE_NAME = 256;
 
+    /** An NQN has at most 223 bytes. Those that Ashlar accepts are printable ASCII. */
+    private static final Pattern HOST_NQN = Pattern.compile("nqn\\.[!-~]{1,219}");
+
+    /**
+     * The volume or snapshot that a command names.
+     *
+     * @param label its description in messages
+     */
+    private record Target(String label, VolumeRow volume, Optional<SnapshotRow> snapshot) {
+
+        static Target named(TablesView tables, String name) {
+            Optional<SnapshotName> parts = SnapshotName.of(name);
+            if (parts.isEmpty()) {
+                return new Target(
+                        "volume '" + name + "'", Views.named(tables, name), Optional.empty());
+            }
+            VolumeRow volume = Views.namedOrRetained(tables, parts.get().volume());
+            SnapshotRow snapshot = SnapshotPlans.snapshot(tables, volume, parts.get().snapshot());
+            return new Target("snapshot '" + name + "'", volume, Optional.of(snapshot));
+        }
+
+        Publications publications() {
+            return snapshot.map(SnapshotRow::publications).orElse(volume.publications());
+        }
+
+        Decision changedTo(Publications next) {
+            return new Proposed(
+                    snapshot.isPresent()
+                            ? new Event.SnapshotPublished(volume.id(), snapshot.get().id(), next)
+                            : new Event.VolumePublished(volume.id(), next));
+        }
+
+        Decision unchanged(TablesView tables) {
+            return new Answered(new Answer.Volume(Views.volume(tables, volume.id()).orElseThrow()));
+        }
+    }
+
     private PublicationPlans() {}
 
     static Decision publish(TablesView tables, LeaderView leader, Command.PublishVolume c) {
-        VolumeRow volume = Views.named(tables, c.volume());
-        if (c.node().isEmpty() || c.node().length() > MAX_NODE_NAME) {
+        Target target = Target.named(tables, c.volume());
+        checkNode(c.node());
+        target.snapshot().ifPresent(row -> checkSnapshot(target, row, c.node()));
+        boolean readOnly = c.readOnly() || target.snapshot().isPresent();
+        boolean shared = c.shared() || target.snapshot().isPresent();
+        Publications now = target.publications();
+        Optional<Publication> existing = now.of(c.node());
+        if (existing.isPresent()) {
+            checkSame(target, existing.get(), readOnly, shared);
+            return target.unchanged(tables);
+        }
+        checkOthers(target, shared);
+        if (Publications.isHost(c.node())) {
+            checkNvme(tables, leader);
+        } else {
+            SnapshotPlans.checkServers(
+                    tables, leader.reports(), ServerReport.PUBLICATIONS, "publications");
+        }
+        return target.changedTo(now.with(c.node(), readOnly, shared));
+    }
+
+    private static void checkNode(String node) {
+        if (Publications.isHost(node) && !HOST_NQN.matcher(node).matches()) {
+            throw new Refusal(
+                    ErrorCode.INVALID,
+                    "a host's NQN must have 5 to 223 printable ASCII characters, and no spaces");
+        }
+        if (node.isEmpty() || node.length() > MAX_NODE_NAME) {
             throw new Refusal(
                     ErrorCode.INVALID,
                     "a node's name must have 1 to " + MAX_NODE_NAME + " characters");
         }
-        Publications now = volume.publications();
-        Optional<Publication> existing = now.of(c.node());
-        if (existing.isPresent()) {
-            return repeated(tables, volume, existing.get(), c);
-        }
-        now.rows().stream()
-                .filter(other -> !c.shared() || !other.shared())
-                .findFirst()
-                .ifPresent(other -> {
-                    throw new Refusal(
-                            ErrorCode.IN_USE,
-                            "volume '%s' is published to node '%s'"
-                                    .formatted(volume.name(), other.node()));
-                });
-        if (now.rows().size() >= Publications.MOST) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
-                    "volume '%s' is published to %d nodes, which is the maximum"
-                            .formatted(volume.name(), Publications.MOST));
-        }
-        SnapshotPlans.checkServers(
-                tables, leader.reports(), ServerReport.PUBLICATIONS, "publications");
-        return new Proposed(
-                new Event.VolumePublished(
-                        volume.id(), now.with(c.node(), c.readOnly(), c.shared())));
     }
 
-    private static Decision repeated(
-            TablesView tables, VolumeRow volume, Publication existing, Command.PublishVolume c) {
-        if (existing.readOnly() != c.readOnly() || existing.shared() != c.shared()) {
+    private static void checkSnapshot(Target target, SnapshotRow snapshot, String node) {
+        if (!Publications.isHost(node)) {
+            throw new Refusal(
+                    ErrorCode.INVALID,
+                    "%s can be published only to NVMe hosts; NBD clients attach it by its name"
+                            .formatted(target.label()));
+        }
+        if (!snapshot.taken()) {
+            throw new Refusal(
+                    ErrorCode.CONFLICT, target.label() + " is not taken yet: try again in a moment");
+        }
+    }
+
+    private static void checkSame(
+            Target target, Publication existing, boolean readOnly, boolean shared) {
+        if (existing.readOnly() != readOnly || existing.shared() != shared) {
             throw new Refusal(
                     ErrorCode.ALREADY_EXISTS,
-                    "volume '%s' is published to node '%s' already, %s and %s"
+                    "%s is published to node '%s' already, %s and %s"
                             .formatted(
-                                    volume.name(),
-                                    c.node(),
+                                    target.label(),
+                                    existing.node(),
                                     existing.readOnly() ? "read-only" : "read-write",
                                     existing.shared() ? "shared" : "exclusive"));
         }
-        return unchanged(tables, volume);
     }
 
-    private static Decision unchanged(TablesView tables, VolumeRow volume) {
-        return new Answered(new Answer.Volume(Views.volume(tables, volume.id()).orElseThrow()));
+    private static void checkOthers(Target target, boolean shared) {
+        List<Publication> others = target.publications().rows();
+        for (Publication other : others) {
+            if (!shared || !other.shared()) {
+                throw new Refusal(
+                        ErrorCode.IN_USE,
+                        "%s is published to node '%s'".formatted(target.label(), other.node()));
+            }
+        }
+        if (others.size() >= Publications.MOST) {
+            throw new Refusal(
+                    ErrorCode.INVALID,
+                    "%s is published to %d nodes, which is the maximum"
+                            .formatted(target.label(), Publications.MOST));
+        }
+    }
+
+    /** Any server may become the coordinator, which must fence the host's abandoned paths. */
+    private static void checkNvme(TablesView tables, LeaderView leader) {
+        SnapshotPlans.checkServers(tables, leader.reports(), ServerReport.NVME, "NVMe");
+        if (tables.servers().rows().stream().allMatch(row -> row.nvme().isEmpty())) {
+            throw new Refusal(
+                    ErrorCode.CONFLICT,
+                    "no server listens for NVMe: start the servers with --nvme HOST");
+        }
     }
 
     static Decision unpublish(TablesView tables, Command.UnpublishVolume c) {
-        VolumeRow volume = Views.named(tables, c.volume());
-        Publications now = volume.publications();
+        Target target = Target.named(tables, c.volume());
+        Publications now = target.publications();
         boolean existing =
                 now.rows().stream()
                         .filter(row -> c.node().isEmpty() || c.node().equals(row.node()))
                         .anyMatch(row -> c.number() == 0 || c.number() == row.number());
         if (!existing) {
-            return unchanged(tables, volume);
+            return target.unchanged(tables);
         }
-        return new Proposed(
-                new Event.VolumePublished(
-                        volume.id(), c.node().isEmpty() ? now.empty() : now.without(c.node())));
+        return target.changedTo(c.node().isEmpty() ? now.empty() : now.without(c.node()));
     }
 }

@@ -10,11 +10,13 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.NvmeSlots;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
+import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.table.TablesView;
@@ -68,7 +70,8 @@ final class ServerPlans {
                         ServerState.ALIVE,
                         c.nonce(),
                         known.filter(ServerRow::draining).isPresent(),
-                        known.flatMap(ServerRow::maintenance));
+                        known.flatMap(ServerRow::maintenance),
+known.flatMap(ServerRow::nvme));
         List<DeviceRow> devices = devices(tables, c);
         if (known.equals(Optional.of(row)) && devicesUnchanged(tables, devices)) {
             return new Answered(new Answer.Registered(cluster));
@@ -138,6 +141,26 @@ final class ServerPlans {
 
     private static boolean devicesUnchanged(TablesView tables, List<DeviceRow> rows) {
         return rows.stream().allMatch(r -> tables.devices().get(r.id()).equals(Optional.of(r)));
+    }
+
+    static Decision advertiseNvme(TablesView tables, Command.AdvertiseNvme c) {
+        ServerRow row = process(tables, c.process().server(), c.process().nonce());
+        if (row.nvme().map(NvmePort::address).equals(c.address())) {
+            return new Answered(new Answer.Done());
+        }
+        if (c.address().filter(at -> at.isWildcard() || at.port() == 0).isPresent()) {
+            throw new Refusal(
+                    ErrorCode.INVALID,
+                    "hosts cannot reach server '%s' at %s: set their address with --advertise-nvme HOST:PORT"
+                            .formatted(row.id(), c.address().get()));
+        }
+        if (NvmeSlots.of(tables, row).isEmpty()) {
+            throw new Refusal(
+                    ErrorCode.INVALID,
+                    "%d servers listen for NVMe, which is the maximum: start server '%s' without --nvme"
+                            .formatted(NvmePort.SLOTS, row.id()));
+        }
+        return new Proposed(new Event.NvmeAdvertised(c.process(), c.address()));
     }
 
     /** Returns the row of a device, which must belong to this server. */

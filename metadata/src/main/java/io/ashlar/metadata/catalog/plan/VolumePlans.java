@@ -43,7 +43,6 @@ final class VolumePlans {
      */
     static final int MAX_EXTENTS = 4096;
 
-    private static final int SECTOR = 512;
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,126}");
 
     private VolumePlans() {}
@@ -88,7 +87,13 @@ final class VolumePlans {
             PolicyPlans.checkServersSupportRules(tables, leader);
         }
         long extentBytes = extentBytes(c);
-        int extents = extents(c.name(), c.sizeBytes(), extentBytes);
+        if (!VolumeRow.isBlockSize(c.blockBytes())) {
+            throw new Refusal(
+                    ErrorCode.INVALID,
+                    "block size %d of volume '%s' must be 512 or 4096"
+                            .formatted(c.blockBytes(), c.name()));
+        }
+        int extents = extents(c.name(), c.sizeBytes(), extentBytes, c.blockBytes());
         return new Proposed(placed(tables, leader, c, extentBytes, extents, origin));
     }
 
@@ -135,15 +140,12 @@ final class VolumePlans {
     }
 
     /** Validates a volume size, and returns its number of extents. */
-    static int extents(String volume, long size, long extentBytes) {
-        if (size < SECTOR || size % SECTOR != 0) {
+    static int extents(String volume, long size, long extentBytes, int blockBytes) {
+        if (size < blockBytes || size % blockBytes != 0) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "size "
-                            + size
-                            + " of volume '"
-                            + volume
-                            + "' must be a multiple of 512 bytes, at least 512");
+                    "size %d of volume '%s' must be a multiple of %d bytes, at least %d"
+                            .formatted(size, volume, blockBytes, blockBytes));
         }
         long count = (size - 1) / extentBytes + 1;
         if (count > MAX_EXTENTS) {
@@ -178,7 +180,8 @@ final class VolumePlans {
                                 ids(next, count),
                                 c.policy(),
                                 Lease.NEVER)
-                        .withOrigin(origin);
+                        .withOrigin(origin)
+.withBlockBytes(c.blockBytes());
         NewExtents placed = NewExtents.from(0, row, next, Placement.over(tables, leader));
         return new Event.VolumeCreated(
                 c.request(), next, row, placed.extents(), placed.locations());
@@ -206,17 +209,18 @@ final class VolumePlans {
         if (row.deleted()) {
             return new Proposed(new Event.VolumeDeleted(id, row.lease(), true));
         }
-        if (!c.force() && LeaseRule.basis(tables, row.lease()).isEmpty()) {
-            throw new Refusal(
-                    ErrorCode.IN_USE,
-                    LeaseRule.describeHolder(tables, row)
-                            + "; detach its clients there, or add --force");
-        }
+        // Checked before the lease, which a node keeps for as long as it is connected.
         if (!c.force() && !row.publications().rows().isEmpty()) {
             throw new Refusal(
                     ErrorCode.IN_USE,
                     "volume '%s' is published to node '%s'; run 'volume unpublish', or add --force"
                             .formatted(c.name(), row.publications().rows().getFirst().node()));
+        }
+        if (!c.force() && LeaseRule.basis(tables, row.lease()).isEmpty()) {
+            throw new Refusal(
+                    ErrorCode.IN_USE,
+                    LeaseRule.describeHolder(tables, row)
+                            + "; detach its clients there, or add --force");
         }
         int snapshots = Views.keptSnapshots(tables, id).size();
         if (snapshots > 0 && c.keepSnapshots()) {

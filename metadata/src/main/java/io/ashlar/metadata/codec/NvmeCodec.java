@@ -1,0 +1,93 @@
+package io.ashlar.metadata.codec;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.id.SnapshotId;
+import io.ashlar.common.id.SubsystemNqn;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.NvmePort;
+import io.ashlar.metadata.proto.Events;
+import io.ashlar.metadata.proto.Requests;
+import io.ashlar.metadata.proto.Rows;
+import java.util.Optional;
+
+/** Encodes and decodes the rows, commands, events and answers that concern NVMe. */
+final class NvmeCodec {
+
+    private NvmeCodec() {}
+
+    static Rows.NvmePort encode(NvmePort port) {
+        return Rows.NvmePort.newBuilder()
+                .setAddress(IdCodec.address(port.address()))
+                .setSlot(port.slot())
+                .build();
+    }
+
+    static NvmePort decode(Rows.NvmePort p) {
+        return new NvmePort(IdCodec.address(p.getAddress()), p.getSlot());
+    }
+
+    static Rows.NvmeAdvertisement advertisement(Holder process, Optional<HostPort> address) {
+        Rows.NvmeAdvertisement.Builder p =
+                Rows.NvmeAdvertisement.newBuilder().setProcess(IdCodec.holder(process));
+        address.ifPresent(at -> p.setAddress(IdCodec.address(at)));
+        return p.build();
+    }
+
+    static Command command(Rows.NvmeAdvertisement p) {
+        return new Command.AdvertiseNvme(IdCodec.holder(p.getProcess()), address(p));
+    }
+
+    static Event event(Rows.NvmeAdvertisement p) {
+        return new Event.NvmeAdvertised(IdCodec.holder(p.getProcess()), address(p));
+    }
+
+    private static Optional<HostPort> address(Rows.NvmeAdvertisement p) {
+        return p.hasAddress() ? Optional.of(IdCodec.address(p.getAddress())) : Optional.empty();
+    }
+
+    static Events.SnapshotPublished encode(Event.SnapshotPublished e) {
+        return Events.SnapshotPublished.newBuilder()
+                .setVolume(e.volume().value())
+                .setSnapshot(e.snapshot().value())
+                .setNext(RowCodec.encode(e.next()))
+                .build();
+    }
+
+    static Event decode(Events.SnapshotPublished p) {
+        return new Event.SnapshotPublished(
+                new VolumeId(p.getVolume()),
+                new SnapshotId(p.getSnapshot()),
+                RowCodec.decode(p.getNext()));
+    }
+
+    static Requests.Subsystems encode(Answer.Subsystems answer) {
+        Requests.Subsystems.Builder p = Requests.Subsystems.newBuilder();
+        for (Answer.Subsystem subsystem : answer.subsystems()) {
+            SubsystemNqn nqn = subsystem.nqn();
+            p.addSubsystemsBuilder()
+                    .setCluster(IdCodec.uuid(nqn.cluster().value()))
+                    .setVolume(nqn.volume().value())
+                    .setSnapshot(nqn.snapshot().map(SnapshotId::value).orElse(0L))
+                    .addAllPorts(subsystem.ports().stream().map(NvmeCodec::encode).toList());
+        }
+        return p.build();
+    }
+
+    static Answer decode(Requests.Subsystems p) {
+        return new Answer.Subsystems(
+                p.getSubsystemsList().stream().map(NvmeCodec::subsystem).toList());
+    }
+
+    private static Answer.Subsystem subsystem(Requests.Subsystems.Subsystem p) {
+        return new Answer.Subsystem(
+                new SubsystemNqn(
+                        IdCodec.cluster(p.getCluster()),
+                        new VolumeId(p.getVolume()),
+                        Optional.of(p.getSnapshot()).filter(id -> id != 0).map(SnapshotId::new)),
+                p.getPortsList().stream().map(NvmeCodec::decode).toList());
+    }
+}

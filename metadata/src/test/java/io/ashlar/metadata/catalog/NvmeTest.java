@@ -1,0 +1,392 @@
+package io.ashlar.metadata.catalog;
+
+import static io.ashlar.metadata.catalog.Cluster.GIB;
+import static io.ashlar.metadata.catalog.Cluster.createVolume;
+import static io.ashlar.metadata.catalog.Cluster.holder;
+import static io.ashlar.metadata.catalog.Cluster.server;
+import static io.ashlar.metadata.catalog.Cluster.view;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.SnapshotId;
+import io.ashlar.common.id.SubsystemNqn;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.NvmePaths;
+import io.ashlar.metadata.model.NvmePort;
+import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.TableRow;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.metadata.store.Applied;
+import io.ashlar.metadata.store.Store;
+import io.ashlar.metadata.table.MemoryTables;
+import io.ashlar.metadata.table.Tables;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** NVMe ports, publications to hosts, and block sizes. */
+class NvmeTest {
+
+    private static final String HOST = "nqn.2014-08.org.nvmexpress:uuid:1";
+    private static final String OTHER = HOST + "1";
+
+    private final Catalog catalog = Cluster.catalog(5);
+    private final VolumeId db = view(catalog.submit(createVolume("db", GIB, 3))).volume().id();
+
+    @BeforeEach
+    void allRunThisVersion() {
+        IntStream.rangeClosed(1, 5).forEach(n -> runs(n, ServerReport.ABILITIES));
+    }
+
+    private void runs(int n, int abilities) {
+        catalog.ask(new Query.Heartbeat(server(n), 1, ServerReport.NONE.withAbilities(abilities)));
+    }
+
+    private static Command advertise(int n, int port) {
+        return new Command.AdvertiseNvme(
+                holder(n, 1), Optional.of(new HostPort("10.0.0." + n, port)));
+    }
+
+    private Answer accepted(Command command) {
+        Answer answer = catalog.submit(command);
+        assertFalse(answer instanceof Answer.Rejected, answer::toString);
+        return answer;
+    }
+
+    private void refused(ErrorCode code, String reason, Command command) {
+        Answer.Rejected rejected = assertInstanceOf(Answer.Rejected.class, catalog.submit(command));
+        assertEquals(code, rejected.code(), rejected::message);
+        assertTrue(rejected.message().contains(reason), rejected::message);
+    }
+
+    private void allListen() {
+        IntStream.rangeClosed(1, 5).forEach(n -> accepted(advertise(n, 4420)));
+    }
+
+    private int slot(int n) {
+        return catalog.tables().servers().get(server(n)).flatMap(ServerRow::nvme).orElseThrow().slot();
+    }
+
+    private static Command publish(String name, String node) {
+        return new Command.PublishVolume(name, node, false, true);
+    }
+
+    private List<Answer.Subsystem> subsystems(String host) {
+        return ((Answer.Subsystems) catalog.ask(new Query.ListSubsystems(host))).subsystems();
+    }
+
+    private List<SubsystemNqn> names(String host) {
+        return subsystems(host).stream().map(Answer.Subsystem::nqn).toList();
+    }
+
+    private SubsystemNqn nqn(Optional<SnapshotId> snapshot) {
+        return new SubsystemNqn(Cluster.ID, db, snapshot);
+    }
+
+    /** Returns the numbers of the servers that are listed for the host's first subsystem. */
+    private List<Integer> paths() {
+        return subsystems(HOST).getFirst().ports().stream().map(port -> port.slot() + 1).toList();
+    }
+
+    private SnapshotId planSnapshot(String volume) {
+        Command plan =
+                new Command.PlanSnapshots(
+                        UUID.randomUUID(), List.of(new Command.WantedSnapshot(volume, "s")), 0);
+        return ((Answer.Snapshots) accepted(plan)).snapshots().getFirst().id();
+    }
+
+    private SnapshotId snapshot(String name) {
+        SnapshotId id = planSnapshot(name);
+        VolumeRow volume = view(catalog.ask(new Query.ShowVolume(name))).volume();
+        accepted(new Command.AcquireLease(volume.id(), holder(1, 1), false));
+        accepted(new Command.SnapshotTaken(volume.id(), id, 1, Cluster.cuts(volume, 1, 5)));
+        return id;
+    }
+
+    private static Command cloneOf(String volume, long size) {
+        return new Command.CloneSnapshot(
+                UUID.randomUUID(), volume, "s", "clone", size, new VolumePolicy(1, 1));
+    }
+
+    @Test
+    void aSlotSurvivesARestartAndANewAddress() {
+        allListen();
+        accepted(advertise(2, 4421));
+        accepted(Cluster.register(2, 2));
+
+        assertEquals(
+                Optional.of(new NvmePort(new HostPort("10.0.0.2", 4421), 1)),
+                catalog.tables().servers().get(server(2)).orElseThrow().nvme());
+        refused(ErrorCode.CONFLICT, "another process", advertise(2, 4422));
+    }
+
+    @Test
+    void aSlotIsReusedOnlyAfterAllOthers() {
+        accepted(advertise(1, 4420));
+        for (int expected = 1; expected < NvmePort.SLOTS; expected++) {
+            accepted(advertise(2, 4420));
+            assertEquals(expected, slot(2));
+            accepted(new Command.AdvertiseNvme(holder(2, 1), Optional.empty()));
+        }
+        accepted(advertise(2, 4420));
+        assertEquals(1, slot(2), "slot 0 is still taken");
+    }
+
+    @Test
+    void serversThatAdvertiseAtOnceGetDifferentSlots() {
+        MemoryTables tables = imported(exported());
+        List<Plan> plans = Stream.of(1, 2).map(n -> Planner.plan(tables, advertise(n, 4420))).toList();
+
+        plans.forEach(plan -> Applier.apply(tables, ((Plan.Proposed) plan).event()));
+
+        assertEquals(
+                List.of(0, 1),
+                tables.servers().rows().stream()
+                        .flatMap(row -> row.nvme().stream())
+                        .map(NvmePort::slot)
+                        .toList());
+    }
+
+    @Test
+    void refusesAnAddressWithoutAFreeSlotOrThatHostsCannotReach() {
+        refused(ErrorCode.INVALID, "--advertise-nvme", advertise(1, 0));
+        for (int n = 2; n <= NvmePort.SLOTS + 1; n++) {
+            accepted(Cluster.register(n, 1));
+            accepted(advertise(n, 4420));
+        }
+        refused(ErrorCode.INVALID, "maximum", advertise(1, 4420));
+    }
+
+    @Test
+    void nothingIsWrittenThatAnOlderPeerWouldDrop() {
+        GroupState mixed =
+                new GroupState(
+                        List.of("m@h:1"),
+                        "m",
+                        0,
+                        Duration.ZERO,
+                        new Observed(Map.of(), Set.of(), Map.of("m@h:1", Event.NVME_LEVEL - 1)));
+        for (Command command : List.of(advertise(1, 4420), create("large", GIB, 4096))) {
+            Plan plan = Planner.plan(catalog.tables(), mixed, command);
+            Answer answer = assertInstanceOf(Plan.Answered.class, plan).answer();
+            assertEquals(ErrorCode.WRONG_VERSION, ((Answer.Rejected) answer).code());
+        }
+    }
+
+    @Test
+    void aHostNeedsAListenerAndServersThatSupportNvme() {
+        refused(ErrorCode.CONFLICT, "no server listens", publish("db", HOST));
+        accepted(advertise(1, 4420));
+        runs(2, ServerReport.BALANCING);
+        refused(ErrorCode.WRONG_VERSION, "'server-2' runs a version without NVMe", publish("db", HOST));
+        accepted(publish("db", "an NBD client"));
+
+        runs(2, ServerReport.NVME);
+        accepted(publish("db", HOST));
+
+        runs(2, ServerReport.BALANCING);
+        refused(ErrorCode.WRONG_VERSION, "without NVMe", new Command.AcquireLease(db, holder(2, 1), true));
+    }
+
+    @Test
+    void refusesAMalformedNqn() {
+        allListen();
+        for (String nqn : List.of("nqn.", "nqn.a b", "nqn.a\0", "nqn.\n", "nqn.ä", "nqn." + "a".repeat(220))) {
+            refused(ErrorCode.INVALID, "NQN", publish("db", nqn));
+        }
+        accepted(publish("db", "nqn." + "a".repeat(219)));
+    }
+
+    @Test
+    void listsWhatIsPublishedToEachHost() {
+        allListen();
+        SnapshotId snapshot = snapshot("db");
+        accepted(publish("db", HOST));
+        accepted(publish("db", OTHER));
+        accepted(publish("db@s", HOST));
+        assertEquals(List.of(nqn(Optional.empty()), nqn(Optional.of(snapshot))), names(HOST));
+        assertEquals(List.of(nqn(Optional.empty())), names(OTHER));
+
+        accepted(new Command.UnpublishVolume("db", OTHER, 0));
+        assertEquals(List.of(), names(OTHER));
+
+        accepted(cloneOf("db", 0)); // keeps the rows of what is deleted
+        accepted(new Command.DeleteVolume("db", true, false, true));
+        assertEquals(List.of(nqn(Optional.of(snapshot))), names(HOST));
+        accepted(new Command.DeleteSnapshot("db", "s"));
+        assertEquals(List.of(), names(HOST));
+    }
+
+    @Test
+    void aSnapshotIsPublishedReadOnlyAndOnlyToHosts() {
+        allListen();
+        snapshot("db");
+        refused(ErrorCode.INVALID, "only to NVMe hosts", publish("db@s", "node"));
+        Command exclusive = new Command.PublishVolume("db@s", HOST, false, false);
+        accepted(exclusive);
+
+        VolumeView view = view(accepted(exclusive));
+
+        assertEquals(Publications.NONE.with(HOST, true, true), view.snapshots().getFirst().publications());
+        assertEquals(Publications.NONE, view.volume().publications());
+        assertFalse(view.volume().outgrown(), "the volume's clients are not affected");
+        accepted(new Command.UnpublishVolume("db@s", "", 0));
+        assertEquals(List.of(), names(HOST));
+    }
+
+    @Test
+    void aPlannedSnapshotCannotBePublished() {
+        allListen();
+        planSnapshot("db");
+        refused(ErrorCode.CONFLICT, "not taken yet", publish("db@s", HOST));
+    }
+
+    @Test
+    void theListReadsNoOtherVolume() {
+        allListen();
+        accepted(publish("db", HOST));
+        CountedTables counted = new CountedTables(catalog.tables());
+        Query query = new Query.ListSubsystems(HOST);
+        GroupState group = new GroupState(List.of(), "", 0, Duration.ZERO);
+        Reader.answer(counted.view(), group, query);
+        long alone = counted.rows();
+        for (int i = 0; i < 20; i++) {
+            accepted(createVolume("v" + i, GIB, 1));
+            accepted(publish("v" + i, OTHER));
+        }
+
+        Reader.answer(counted.view(), group, query);
+
+        assertEquals(alone, counted.rows());
+    }
+
+    @Test
+    void thePathsAreTheServersWithMirrorsEvenIfOneIsDown() {
+        allListen();
+        VolumeView view = view(accepted(publish("db", HOST)));
+        List<Integer> before = paths();
+        assertEquals(
+                view.servers().keySet(),
+                before.stream().map(Cluster::server).collect(Collectors.toSet()));
+        assertEquals(
+                subsystems(HOST).getFirst().ports(),
+                NvmePaths.of(view, catalog.tables().servers().rows()));
+
+        accepted(new Command.AcquireLease(db, holder(before.getLast(), 1), false));
+        assertEquals(before, paths());
+
+        accepted(new Command.ExpireServer(server(before.getFirst()), 1));
+        assertEquals(Set.copyOf(before), Set.copyOf(paths()));
+        assertEquals(before.getFirst(), paths().getLast());
+    }
+
+    @Test
+    void serversWithoutMirrorsCompleteThePathsAndOneOfThemIsAlive() {
+        allListen();
+        accepted(createVolume("single", GIB, 1));
+        VolumeView view = view(accepted(publish("single", HOST)));
+        List<Integer> before = paths();
+        assertEquals(3, Set.copyOf(before).size());
+        assertEquals(view.servers().keySet(), Set.of(server(before.getFirst())));
+
+        before.forEach(n -> accepted(new Command.ExpireServer(server(n), 1)));
+
+        assertFalse(before.contains(paths().getFirst()));
+    }
+
+    @Test
+    void aPublishedVolumeMustBeUnpublishedEvenIfItsHostKeepsTheLease() {
+        allListen();
+        accepted(publish("db", HOST));
+        accepted(new Command.AcquireLease(db, holder(1, 1), false));
+        refused(ErrorCode.IN_USE, "volume unpublish", new Command.DeleteVolume("db", false));
+    }
+
+    private static Command create(String name, long size, int blockBytes) {
+        return new Command.CreateVolume(
+                UUID.randomUUID(), name, size, 0, new VolumePolicy(3, 1), blockBytes);
+    }
+
+    @Test
+    void theBlockSizeIsInheritedAndDividesEverySize() {
+        refused(ErrorCode.INVALID, "512 or 4096", create("v", GIB, 1024));
+        refused(ErrorCode.INVALID, "multiple of 4096", create("v", GIB + 512, 4096));
+        VolumeId id = view(accepted(create("v", GIB, 4096))).volume().id();
+        snapshot("v");
+
+        refused(ErrorCode.INVALID, "multiple of 4096", new Command.GrowVolume(id, GIB + 512));
+        refused(ErrorCode.INVALID, "multiple of 4096", cloneOf("v", GIB + 512));
+        assertEquals(4096, view(accepted(new Command.GrowVolume(id, 2 * GIB))).volume().blockBytes());
+        assertEquals(4096, view(accepted(cloneOf("v", 0))).volume().blockBytes());
+    }
+
+    private List<TableRow> exported() {
+        List<TableRow> rows = new ArrayList<>();
+        TableCopy.read(catalog.tables(), rows::add);
+        return rows;
+    }
+
+    private static MemoryTables imported(List<TableRow> rows) {
+        return load(new MemoryTables(), rows);
+    }
+
+    private static <T extends Tables> T load(T tables, List<TableRow> rows) {
+        rows.forEach(row -> TableCopy.put(tables, row));
+        TableCopy.complete(tables);
+        return tables;
+    }
+
+    @Test
+    void importedTablesListTheSame(@TempDir Path directory) {
+        allListen();
+        snapshot("db");
+        accepted(publish("db", HOST));
+        accepted(publish("db", OTHER));
+        accepted(publish("db@s", HOST));
+        GroupState group = new GroupState(List.of(), "", 0, Duration.ZERO);
+        Query query = new Query.ListSubsystems(HOST);
+
+        try (Store store = Store.open(directory)) {
+            store.apply(new Applied(1, 1), tables -> load(tables, exported()));
+            Answer stored = store.read(tables -> Reader.answer(tables, group, query));
+            assertEquals(catalog.ask(query), stored);
+        }
+    }
+
+    @Test
+    void anImportRefusesTwoServersWithOneSlot() {
+        Optional<NvmePort> port = Optional.of(new NvmePort(new HostPort("h", 4420), 7));
+        List<TableRow> rows = exported();
+        rows.replaceAll(row ->
+                row instanceof TableRow.Server(ServerRow server)
+                        ? new TableRow.Server(server.withNvme(port))
+                        : row);
+        assertEquals(
+                ErrorCode.INVALID, assertThrows(StorageException.class, () -> imported(rows)).code());
+    }
+}

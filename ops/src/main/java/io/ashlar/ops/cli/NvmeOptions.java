@@ -1,0 +1,60 @@
+package io.ashlar.ops.cli;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.dataplane.server.NvmeConfig;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** The options of {@code ashlar server} for NVMe over TCP. */
+final class NvmeOptions {
+
+    @Option(
+            names = "--nvme",
+            paramLabel = "HOST[:PORT]",
+            description =
+                    "The address to listen on for NVMe over TCP hosts; the port is 4420 unless given. Only published volumes are served, and without TLS (default: none).")
+    private Optional<String> listen = Optional.empty();
+
+    @Option(
+            names = "--advertise-nvme",
+            paramLabel = "HOST[:PORT]",
+            description = "The address that NVMe hosts connect to, if it differs from --nvme.")
+    private Optional<String> advertised = Optional.empty();
+
+    @Option(
+            names = "--nvme-discovery-port",
+            paramLabel = "PORT",
+            description =
+                    "A second port for NVMe discovery; 0 disables it (default: 8009 if the port of --nvme is 4420, otherwise none).")
+    private Optional<Integer> discoveryPort = Optional.empty();
+
+    /**
+     * Returns the listener's configuration, if one is wanted.
+     *
+     * @throws IllegalArgumentException if an option is malformed, or is given without --nvme
+     */
+    Optional<NvmeConfig> config() {
+        if (listen.isEmpty()) {
+            if (advertised.isPresent() || discoveryPort.isPresent()) {
+                throw new IllegalArgumentException(
+                        "--advertise-nvme and --nvme-discovery-port need --nvme");
+            }
+            return Optional.empty();
+        }
+        HostPort address = address(listen.get(), NvmeConfig.PORT);
+        return Optional.of(
+                new NvmeConfig(
+                        address,
+                        advertised.map(text -> address(text, address.port())),
+                        discoveryPort.orElse(NvmeConfig.defaultDiscoveryPort(address))));
+    }
+
+    /** An IPv6 address needs brackets only if a port follows. */
+    private static HostPort address(String text, int defaultPort) {
+        if (text.endsWith("]") || !text.contains(":")) {
+            return HostPort.parse(text + ":" + defaultPort);
+        }
+        HostPort whole = new HostPort(text, defaultPort);
+        return whole.isLiteral() ? whole : HostPort.parse(text);
+    }
+}
