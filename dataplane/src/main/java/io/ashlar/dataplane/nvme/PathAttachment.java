@@ -224,6 +224,11 @@ final class PathAttachment {
         }
 
         @Override
+        public boolean isNew() {
+            return !arrived;
+        }
+
+        @Override
         public void challenge(Runnable answered) {
             if (isCurrent()) {
                 listener.challenge(answered);

@@ -26,9 +26,7 @@ public interface HostPath {
      * the claim without a challenge. It is false for a connection that attaches a second time,
      * because the host may have abandoned that connection with writes in flight.
      */
-    default boolean isNew() {
-        return true;
-    }
+    boolean isNew();
 
     /**
      * Asks the host to prove that it has not abandoned this path. {@code answered} runs only for an

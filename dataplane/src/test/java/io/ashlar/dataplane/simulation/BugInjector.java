@@ -110,6 +110,11 @@ interface BugInjector {
         return found;
     }
 
+    /** Whether a path's challenge is sent to its host. Otherwise it counts as answered. */
+    default boolean challenges(PathConnection path) {
+        return true;
+    }
+
     /** A mirror submits a request to its device. */
     default void submit(MirrorShell from, StoreRequest request, Consumer<StoreAnswer> answer) {
         from.process().server().device().submit(from.id(), request, answer);

@@ -84,6 +84,7 @@ final class Checks implements Checker {
                         new TailsAreKept(),
                         new RollbacksAreReal(world),
                         new ClientsAreDetached(),
+                        new OnePathIsOptimized(world),
                         new MirrorsIdentical(world),
                         new SnapshotsAreConsistent(world));
         for (Event event : Event.values()) {

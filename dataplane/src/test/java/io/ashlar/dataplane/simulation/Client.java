@@ -4,22 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * A simulated client with one connection and several requests in flight. When the connection is
- * lost, it tries the servers in turn and resends its unanswered changes.
- */
-final class Client {
+/** A simulated client of one volume, with several requests in flight. */
+abstract sealed class Client permits SinglePathClient, MultipathHost {
 
     private final World world;
     private final int number;
     private final Volume volume;
     private final SeededRandom rng;
     private final List<Lane> lanes = new ArrayList<>();
-    private final List<Attempt> givenUp = new ArrayList<>();
-    private Optional<ClientConnection> clientConnection = Optional.empty();
-    private boolean attached;
-    private long connection;
-    private int nextServer;
     private boolean stopped;
 
     Client(World world, int number, Volume volume, int lanes) {
@@ -27,138 +19,67 @@ final class Client {
         this.number = number;
         this.volume = volume;
         this.rng = world.rng().split();
-        this.nextServer = number;
         for (int i = 0; i < lanes; i++) {
             this.lanes.add(new Lane(this, rng.split()));
         }
     }
 
-    World world() {
+    /** Starts the client. */
+    abstract void connect();
+
+    /** The connection for the next request, if the client is attached. */
+    abstract Optional<ClientConnection> clientConnection();
+
+    /** Drops the connection that is in use, and opens another. */
+    abstract void reconnect();
+
+    /** A request on this connection has had no reply for too long. */
+    abstract void timedOut(ClientConnection on);
+
+    /** The server has closed the connection. The client notices after a delay. */
+    abstract void lost(ClientConnection ended);
+
+    /** A server process has ended. The client notices after a delay. */
+    abstract void died(ServerProcess ended);
+
+    /** Whether the client repeats a request with this result, instead of completing it. */
+    abstract boolean repeats(Result result);
+
+    final World world() {
         return world;
     }
 
-    int number() {
+    final int number() {
         return number;
     }
 
-    /** The connection, if the client is attached. */
-    Optional<ClientConnection> clientConnection() {
-        return attached ? clientConnection : Optional.empty();
-    }
-
-    Volume volume() {
+    final Volume volume() {
         return volume;
     }
 
-    List<Lane> lanes() {
+    final SeededRandom rng() {
+        return rng;
+    }
+
+    final List<Lane> lanes() {
         return lanes;
     }
 
-    boolean stopped() {
+    final boolean stopped() {
         return stopped;
     }
 
     /** Completes the requests in flight and starts no new ones. */
-    void stop() {
+    final void stop() {
         stopped = true;
     }
 
-    boolean idle() {
+    final boolean idle() {
         return lanes.stream().allMatch(Lane::idle);
     }
 
-    void connect() {
-        clientConnection.ifPresent(ClientConnection::close);
-        clientConnection = Optional.empty();
-        long asked = ++connection;
-        Server target = world.servers().get(nextServer++ % world.servers().size());
-        world.eventQueue().after(world.clientDelay(), () -> call(target, asked));
-        world.eventQueue()
-                .after(
-                        rng.between(Nanos.millis(1500), Nanos.millis(4000)),
-                        () -> connectAgain(asked));
-    }
-
-    private void call(Server target, long asked) {
-        Optional<ServerProcess> process = target.process();
-        if (asked != connection) {
-            return;
-        }
-        if (process.isEmpty()) {
-            refused(asked);
-            return;
-        }
-        ClientConnection called =
-                new ClientConnection(this, asked, process.get().frontEnd(), volume);
-        clientConnection = Optional.of(called);
-        process.get()
-                .run(() ->
-                        called.begin(() ->
-                                world.eventQueue()
-                                        .after(
-                                                world.clientDelay(),
-                                                () -> answered(called, target))));
-    }
-
-    private void answered(ClientConnection called, Server target) {
-        if (!clientConnection.equals(Optional.of(called))) {
-            return;
-        }
-        if (called.open().isEmpty()) {
-            refused(called.number());
-        } else {
-            attached = true;
-            world.history().settled(givenUp);
-            nextServer = target.number();
-            lanes.forEach(Lane::connected);
-        }
-    }
-
-    private void refused(long asked) {
-        world.eventQueue()
-                .after(rng.between(Nanos.millis(10), Nanos.millis(200)), () -> connectAgain(asked));
-    }
-
-    private void connectAgain(long asked) {
-        if (asked == connection && !attached) {
-            connect();
-        }
-    }
-
-    /** Records an unanswered attempt that will not be retried. */
-    void gaveUp(Attempt attempt) {
-        givenUp.add(attempt);
-    }
-
-    /** The client's server process has ended. The client notices after a delay. */
-    void died(ServerProcess ended) {
-        clientConnection.filter(v -> v.process() == ended).ifPresent(this::lost);
-    }
-
-    /** The server has closed the connection. The client notices after a delay. */
-    void lost(ClientConnection ended) {
-        world.eventQueue()
-                .after(
-                        rng.skewed(Nanos.micros(100), Nanos.millis(500)),
-                        () -> {
-                            if (clientConnection.equals(Optional.of(ended))) {
-                                reconnect();
-                            }
-                        });
-    }
-
-    /** Drops the connection and opens another. */
-    void reconnect() {
-        if (rng.oneIn(2)) {
-            nextServer = rng.below(world.servers().size());
-        }
-        lanes.forEach(Lane::disconnected);
-        attached = false;
-        connect();
-    }
-
     @Override
-    public String toString() {
+    public final String toString() {
         return "c" + number;
     }
 }

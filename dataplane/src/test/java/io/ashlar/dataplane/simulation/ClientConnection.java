@@ -12,7 +12,7 @@ import java.util.Optional;
  * A client's connection to one server process, with a volume attached. After the client closes it,
  * requests already sent may still be executed, until the process reads the close or checks for it.
  */
-final class ClientConnection {
+sealed class ClientConnection permits PathConnection {
 
     /** How long a busy process may take to read from a closed connection. */
     private static final long UNNOTICED = Nanos.millis(400);
@@ -89,9 +89,7 @@ final class ClientConnection {
         made.onLost(() -> client.lost(this));
         made.onRollCall(this::leaveIfClosed);
         opened = Optional.of(made);
-        at.world()
-                .injector()
-                .arrive(
+        announce(
                         made,
                         new Reply<>() {
                             @Override
@@ -105,6 +103,32 @@ final class ClientConnection {
                                 then.run();
                             }
                         });
+    }
+
+    /** Announces the client to the lease holder. */
+    void announce(FailoverVolume attachment, Reply<Done> reply) {
+        at.world().injector().arrive(attachment, reply);
+    }
+
+    /** The server replaces the attachment, and keeps the connection. */
+    void attachAgain() {
+        if (open().isEmpty()) {
+            return;
+        }
+        open = Optional.empty();
+        opened.ifPresent(FailoverVolume::detach);
+        begin(() -> {
+            if (open.isEmpty()) {
+                drop();
+            }
+        });
+    }
+
+    /** The server closes the connection. */
+    void drop() {
+        closed = true;
+        leaveIfClosed();
+        client.lost(this);
     }
 
     private Reply<Route> noting(Reply<Route> next) {
@@ -126,6 +150,11 @@ final class ClientConnection {
             closed = true;
             at.process().after(aWhile(), this::leaveIfClosed);
         }
+    }
+
+    /** Sends a request. {@code read} runs when the server process reads it. */
+    void send(Runnable read) {
+        at.world().eventQueue().after(at.world().clientDelay(), () -> arrived(read));
     }
 
     /** A request has arrived at the server's machine. */

@@ -157,6 +157,11 @@ final class FrontEnd implements LeasePort {
         return true;
     }
 
+    @Override
+    public boolean grantsClaims(ServerId server) {
+        return true;
+    }
+
     /** The process has ended. */
     void ended() {
         lines.values().forEach(line -> line.link.ifPresent(ForwardLink::letGo));

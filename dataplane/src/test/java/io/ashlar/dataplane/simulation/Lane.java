@@ -8,6 +8,7 @@ import io.ashlar.dataplane.volume.Reply;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** One of a client's request streams, with at most one request in flight. */
 final class Lane {
@@ -22,6 +23,7 @@ final class Lane {
     private final SeededRandom rng;
     private Optional<Attempt> inFlight = Optional.empty();
     private Optional<Attempt> toRepeat = Optional.empty();
+    private Optional<ClientConnection> sentOn = Optional.empty();
     private boolean thinking;
     private long startedAt;
 
@@ -51,27 +53,39 @@ final class Lane {
     }
 
     /**
-     * The client has disconnected. The request in flight is usually resent on the next connection.
+     * The client has disconnected. The request in flight is usually resent on the next connection,
+     * and otherwise passed to {@code givenUp}.
      */
-    void disconnected() {
+    void disconnected(Consumer<Attempt> givenUp) {
         if (inFlight.isPresent()) {
-            Attempt old = inFlight.get();
-            inFlight = Optional.empty();
-            boolean giveUp = rng.oneIn(10);
-            if (giveUp) {
-                client.gaveUp(old);
+            if (rng.oneIn(10)) {
+                givenUp.accept(inFlight.get());
+                inFlight = Optional.empty();
+            } else {
+                prepareRepeat();
             }
-            boolean another = !(old.op() instanceof Op.Change);
-            toRepeat =
-                    giveUp
-                            ? Optional.empty()
-                            : Optional.of(
-                                    new Attempt(
-                                            client,
-                                            old.op(),
-                                            another
-                                                    ? world.history().entryOf(old.op())
-                                                    : old.entry()));
+        }
+    }
+
+    /** The host has abandoned a path. A request on that path is repeated on another. */
+    void failOver(ClientConnection path) {
+        if (inFlight.isPresent() && sentOn.equals(Optional.of(path))) {
+            prepareRepeat();
+            repeatIfAttached();
+        }
+    }
+
+    private void prepareRepeat() {
+        Attempt old = inFlight.orElseThrow();
+        inFlight = Optional.empty();
+        History.Entry entry =
+                old.op() instanceof Op.Change ? old.entry() : world.history().entryOf(old.op());
+        toRepeat = Optional.of(new Attempt(client, old.op(), entry));
+    }
+
+    private void repeatIfAttached() {
+        if (client.clientConnection().isPresent()) {
+            connected();
         }
     }
 
@@ -100,13 +114,14 @@ final class Lane {
     private void issue(Attempt attempt) {
         ClientConnection to = client.clientConnection().orElseThrow();
         inFlight = Optional.of(attempt);
-        world.eventQueue().after(world.clientDelay(), () -> to.arrived(() -> arrive(to, attempt)));
+        sentOn = Optional.of(to);
+        to.send(() -> arrive(to, attempt));
         world.eventQueue()
                 .after(
                         rng.between(Nanos.seconds(1), Nanos.seconds(6)),
                         () -> {
                             if (inFlight.equals(Optional.of(attempt))) {
-                                client.reconnect();
+                                client.timedOut(to);
                             }
                         });
     }
@@ -209,6 +224,11 @@ final class Lane {
 
     private void completed(Attempt attempt, Result result) {
         if (!inFlight.equals(Optional.of(attempt))) {
+            return;
+        }
+        if (client.repeats(result)) {
+            prepareRepeat();
+            world.eventQueue().after(rng.between(0, Nanos.millis(20)), this::repeatIfAttached);
             return;
         }
         inFlight = Optional.empty();

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -31,9 +32,9 @@ final class P5LossIsTold implements Checker {
      *
      * @param at when it happened
      * @param epoch the epoch that continued without the writes
-     * @param toldOn the connection on which the client was told; 0 until then
+     * @param toldOn the connections on which the client was told
      */
-    private record Owed(long at, long epoch, long toldOn) {}
+    private record Owed(long at, long epoch, Set<Long> toldOn) {}
 
     private final World world;
     private final Set<Unflushed> unflushed = new HashSet<>();
@@ -73,16 +74,17 @@ final class P5LossIsTold implements Checker {
         Client client = attempt.client();
         switch (result) {
             case Result.Done _ -> {
-                Owed loss = owed.getOrDefault(client, new Owed(0, 0, asked.connection()));
-                if (loss.toldOn() != asked.connection() && !doneBefore(loss, client, asked)) {
+                Owed loss = owed.get(client);
+                if (loss != null
+                        && !loss.toldOn().contains(asked.connection())
+                        && !doneBefore(loss, client, asked)) {
                     throw new Violation(
                             NAME, client + " lost writes, but " + attempt + " said nothing");
                 }
             }
             case Result.Failed(ErrorCode code, String _) when code == ErrorCode.LOST_UNFLUSHED ->
-                    owed.computeIfPresent(
-                            client,
-                            (c, loss) -> new Owed(loss.at(), loss.epoch(), asked.connection()));
+                    Optional.ofNullable(owed.get(client))
+                            .ifPresent(loss -> loss.toldOn().add(asked.connection()));
             case Result.Failed _, Result.Seen _ -> {}
         }
     }
@@ -122,7 +124,7 @@ final class P5LossIsTold implements Checker {
         for (Unflushed write : Set.copyOf(unflushed)) {
             if (write.extent().equals(extent)) {
                 long epoch = world.row(extent).history().getLast().epoch();
-                owed.put(write.client(), new Owed(world.history().tick(), epoch, 0));
+                owed.put(write.client(), new Owed(world.history().tick(), epoch, new HashSet<>()));
                 unflushed.remove(write);
             }
         }

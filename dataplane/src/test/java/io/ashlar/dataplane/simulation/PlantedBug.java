@@ -106,7 +106,11 @@ enum PlantedBug {
     CLIENTS_KEPT_AFTER_HANDOVER("attachments outlive their epoch", LeaseBugs.ClientsKept::new),
     HOLDER_NOT_SOUGHT(
             "a server does not forward to the lease holder", LeaseBugs.HolderUnknown::new),
-    BROKEN_LINK_UNTOLD("sessions continue over a new link", LeaseBugs.BreakUntold::new);
+    BROKEN_LINK_UNTOLD("sessions continue over a new link", LeaseBugs.BreakUntold::new),
+    PATH_WRITES_WITHOUT_CLAIM("H38: every path of a host may write", ClaimBugs.NoClaim::new),
+    CLAIM_NOT_CHALLENGED("H38: a claim is used without a challenge", ClaimBugs.NoChallenge::new),
+    CLAIM_OUTLIVES_EPOCH("H38: a claim is kept in the next epoch", ClaimBugs.OutlivesEpoch::new),
+    CLAIM_NUMBER_IGNORED("H38: the holder accepts a void claim", ClaimBugs.NumberIgnored::new);
 
     private final String rule;
 

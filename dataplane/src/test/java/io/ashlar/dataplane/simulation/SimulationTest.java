@@ -22,6 +22,16 @@ final class SimulationTest {
         assertTrue(answers > 100L * SEEDS, "too few requests were made: " + answers);
     }
 
+    @Test
+    void keepsEveryPromiseToMultipathHosts() {
+        for (long seed = MultipathHost.FIRST_SEED; seed < MultipathHost.FIRST_SEED + 75; seed++) {
+            if (MultipathHost.isHost(seed, 0)) {
+                Simulation.Outcome outcome = Simulation.run(seed, BugInjector.NONE);
+                assertTrue(outcome.clean(), outcome::report);
+            }
+        }
+    }
+
     /** A frozen server reads the flush when the client already has its next connection. */
     @Test
     void aFlushCountsForTheConnectionThatCarriedIt() {

@@ -77,7 +77,10 @@ final class World {
         }
         for (int i = 0; i < setup.clients(); i++) {
             Volume volume = volumes().get(i % setup.volumes());
-            clients.add(new Client(this, i, volume, setup.lanes()));
+            clients.add(
+                    MultipathHost.isHost(seed, i)
+                            ? new MultipathHost(this, i, volume, setup.lanes())
+                            : new SinglePathClient(this, i, volume, setup.lanes()));
         }
         snapshotter = new Snapshotter(this);
         checks.watch(this);
