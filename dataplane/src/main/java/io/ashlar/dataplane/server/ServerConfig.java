@@ -74,26 +74,46 @@ public record ServerConfig(
 
     /** Creates a configuration without NVMe. */
     public ServerConfig(
-        ServerId server,
-        String zone,
-        Path directory,
-        List<OneDevice> devices,
-        String metadata,
-        HostPort peer,
-        HostPort nbd,
-        List<HostPort> nbdAlso,
-        Optional<Path> nbdSocket,
-        int shards,
-        Timing timing,
-        long resyncBytesPerSecond,
-        Scrub scrub,
-        Security security,
-        long mapBytes,
-        Advertised advertised,
-        boolean directWrites,
-        boolean inlineIo,
-        Duration leaseFollowDelay) {
-        this(server, zone, directory, devices, metadata, peer, nbd, nbdAlso, nbdSocket, shards, timing, resyncBytesPerSecond, scrub, security, mapBytes, advertised, directWrites, inlineIo, leaseFollowDelay, Optional.empty());
+            ServerId server,
+            String zone,
+            Path directory,
+            List<OneDevice> devices,
+            String metadata,
+            HostPort peer,
+            HostPort nbd,
+            List<HostPort> nbdAlso,
+            Optional<Path> nbdSocket,
+            int shards,
+            Timing timing,
+            long resyncBytesPerSecond,
+            Scrub scrub,
+            Security security,
+            long mapBytes,
+            Advertised advertised,
+            boolean directWrites,
+            boolean inlineIo,
+            Duration leaseFollowDelay) {
+        this(
+                server,
+                zone,
+                directory,
+                devices,
+                metadata,
+                peer,
+                nbd,
+                nbdAlso,
+                nbdSocket,
+                shards,
+                timing,
+                resyncBytesPerSecond,
+                scrub,
+                security,
+                mapBytes,
+                advertised,
+                directWrites,
+                inlineIo,
+                leaseFollowDelay,
+                Optional.empty());
     }
 
     /**
@@ -189,7 +209,27 @@ public record ServerConfig(
 
     /** Returns a copy with this NVMe listener, or without one. */
     public ServerConfig withNvme(Optional<NvmeConfig> listener) {
-        return new ServerConfig(server, zone, directory, devices, metadata, peer, nbd, nbdAlso, nbdSocket, shards, timing, resyncBytesPerSecond, scrub, security, mapBytes, advertised, directWrites, inlineIo, leaseFollowDelay, listener);
+        return new ServerConfig(
+                server,
+                zone,
+                directory,
+                devices,
+                metadata,
+                peer,
+                nbd,
+                nbdAlso,
+                nbdSocket,
+                shards,
+                timing,
+                resyncBytesPerSecond,
+                scrub,
+                security,
+                mapBytes,
+                advertised,
+                directWrites,
+                inlineIo,
+                leaseFollowDelay,
+                listener);
     }
 
     /** Returns the options with which the server opens its devices. */

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Wraps an attached volume, and discards any second reply to the same request. A client may reuse a
  * request's identifier after the first reply, so it would mistake a second reply for the reply to
- * its next request. Every volume and snapshot that a front end gets is wrapped in this
- * class. Runs on the volume's loop.
+ * its next request. Every volume and snapshot that a front end gets is wrapped in this class. Runs
+ * on the volume's loop.
  */
 final class SingleReplyVolume implements AttachedVolume {
 

@@ -64,8 +64,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A storage server. It stores mirrors on its devices, coordinates the volumes whose leases it
- * holds, and runs an NBD server through which clients reach any volume of the cluster. It may
- * also run an NVMe target for published volumes. Its threads are described in threads.md.
+ * holds, and runs an NBD server through which clients reach any volume of the cluster. It may also
+ * run an NVMe target for published volumes. Its threads are described in threads.md.
  */
 public final class StorageServer implements AutoCloseable {
 
@@ -165,7 +165,8 @@ public final class StorageServer implements AutoCloseable {
         peerAddress = config.peerAt(peers.address().port());
         NbdLimits limits = NbdLimits.standard();
         ClientResources clients =
-                new ClientResources(limits.inFlight(), VolumeLoads.standard(hosted.activity()), metrics);
+                new ClientResources(
+                        limits.inFlight(), VolumeLoads.standard(hosted.activity()), metrics);
         VolumeOpener opener = new VolumeOpener(placements);
         NbdServer nbd =
                 closing(

@@ -155,7 +155,11 @@ final class VolumeCatalog implements VolumeDirectory {
                 Reply.then(volume -> frontEnd.done(new SingleReplyVolume(volume)), frontEnd);
         SnapshotName.of(name)
                 .ifPresentOrElse(
-                        wanted -> snapshot(wanted, reply, (view, row) -> opener.open(view, row, reply)),
+                        wanted ->
+                                snapshot(
+                                        wanted,
+                                        reply,
+                                        (view, row) -> opener.open(view, row, reply)),
                         () ->
                                 admitted(
                                         name,
@@ -202,7 +206,6 @@ final class VolumeCatalog implements VolumeDirectory {
                 : "volume '%s' is published to node '%s'; run 'ashlar volume unpublish' to release it"
                         .formatted(volume, publications.rows().getFirst().node());
     }
-
 
     /**
      * Resolves a name. A client without a publication gets a cached view without the list of

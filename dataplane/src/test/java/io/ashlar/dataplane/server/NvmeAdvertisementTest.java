@@ -37,7 +37,8 @@ class NvmeAdvertisementTest implements MetadataClient {
     @BeforeEach
     void register() {
         catalog.submit(
-                new Command.RegisterServer(SELF.server(), new UUID(2, 2), 1, "zone", ADDRESS, ADDRESS, List.of()));
+                new Command.RegisterServer(
+                        SELF.server(), new UUID(2, 2), 1, "zone", ADDRESS, ADDRESS, List.of()));
     }
 
     @Override

@@ -53,7 +53,9 @@ class ReadOnlyPublicationTest {
     @Test
     void aReadersFlushDoesNotReachTheCoordinator() {
         AttachedVolume coordinator =
-                proxy(AttachedVolume.class, (_, method, _) -> fail(method.getName() + " was called"));
+                proxy(
+                        AttachedVolume.class,
+                        (_, method, _) -> fail(method.getName() + " was called"));
         List<Done> replies = new ArrayList<>();
 
         new ReadOnlyVolume(coordinator).flush(Reply.of(replies::add, (_, why) -> fail(why)));

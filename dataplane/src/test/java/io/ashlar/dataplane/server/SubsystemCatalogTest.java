@@ -59,7 +59,10 @@ class SubsystemCatalogTest {
     void start(@TempDir Path directory) throws IOException {
         NvmeConfig anyPort = new NvmeConfig(new HostPort("127.0.0.1", 0));
         cluster = new TestCluster(directory, usual -> usual.withNvme(Optional.of(anyPort)));
-        Await.until("all servers have slots", 60, () -> servers().stream().allMatch(row -> row.nvme().isPresent()));
+        Await.until(
+                "all servers have slots",
+                60,
+                () -> servers().stream().allMatch(row -> row.nvme().isPresent()));
     }
 
     @AfterAll
@@ -83,9 +86,11 @@ class SubsystemCatalogTest {
 
     private SubsystemNqn create(String name, int blockBytes) {
         Command create =
-                new Command.CreateVolume(UUID.randomUUID(), name, 1 << 20, 0, new VolumePolicy(3, 1), blockBytes);
+                new Command.CreateVolume(
+                        UUID.randomUUID(), name, 1 << 20, 0, new VolumePolicy(3, 1), blockBytes);
         VolumeId id = ((Answer.Volume) accepted(create)).view().volume().id();
-        ClusterId own = ((Answer.Status) cluster.client().ask(new Query.ShowStatus(true))).cluster();
+        ClusterId own =
+                ((Answer.Status) cluster.client().ask(new Query.ShowStatus(true))).cluster();
         return new SubsystemNqn(own, id, Optional.empty());
     }
 
@@ -98,7 +103,8 @@ class SubsystemCatalogTest {
         request.accept(
                 Reply.of(
                         result::complete,
-                        (code, message) -> result.completeExceptionally(new StorageException(code, message))));
+                        (code, message) ->
+                                result.completeExceptionally(new StorageException(code, message))));
         return result.orTimeout(60, TimeUnit.SECONDS).join();
     }
 
@@ -112,7 +118,9 @@ class SubsystemCatalogTest {
     }
 
     private static void write(AttachedVolume volume) {
-        Done _ = await(reply -> volume.loop().execute(() -> volume.write(0, new byte[4096], false, reply)));
+        Done _ =
+                await(reply ->
+                        volume.loop().execute(() -> volume.write(0, new byte[4096], false, reply)));
     }
 
     private static void detach(AttachedVolume volume) {
@@ -144,7 +152,10 @@ class SubsystemCatalogTest {
         List<Port> ports = await(reply -> directory().discover("nqn.listed", reply));
 
         assertEquals(expected, Set.copyOf(ports));
-        assertEquals(List.of(), SubsystemCatalogTest.<List<Port>>await(reply -> directory().discover("nqn.other", reply)));
+        assertEquals(
+                List.of(),
+                SubsystemCatalogTest.<List<Port>>await(
+                        reply -> directory().discover("nqn.other", reply)));
     }
 
     @Test
@@ -175,7 +186,9 @@ class SubsystemCatalogTest {
     void aSubsystemOfAnotherClusterOrOfADeletedVolumeDoesNotExist() {
         SubsystemNqn subsystem = create("reused", 512);
         publish("reused", HOST, false);
-        SubsystemNqn foreign = new SubsystemNqn(new ClusterId(new UUID(1, 1)), subsystem.volume(), Optional.empty());
+        SubsystemNqn foreign =
+                new SubsystemNqn(
+                        new ClusterId(new UUID(1, 1)), subsystem.volume(), Optional.empty());
         assertEquals(ErrorCode.NOT_FOUND, failure(() -> attach(foreign, HOST)));
 
         accepted(new Command.DeleteVolume("reused", true));
@@ -194,7 +207,8 @@ class SubsystemCatalogTest {
         try {
             CompletableFuture<ErrorCode> unknown =
                     CompletableFuture.supplyAsync(
-                            () -> failure(() -> attach(subsystem, "nqn.unknown")), Thread::startVirtualThread);
+                            () -> failure(() -> attach(subsystem, "nqn.unknown")),
+                            Thread::startVirtualThread);
             AttachedVolume second = attach(subsystem, HOST).volume();
             write(second);
             detach(second);
@@ -213,9 +227,12 @@ class SubsystemCatalogTest {
     @Test
     void aSnapshotIsReadOnlyAndEndsWithItsPublicationOrItself() {
         SubsystemNqn volume = create("saved", 4096);
-        Command plan = new Command.PlanSnapshots(UUID.randomUUID(), List.of(new Command.WantedSnapshot("saved", "s")), 0);
+        Command plan =
+                new Command.PlanSnapshots(
+                        UUID.randomUUID(), List.of(new Command.WantedSnapshot("saved", "s")), 0);
         SnapshotId id = ((Answer.Snapshots) accepted(plan)).snapshots().getFirst().id();
-        SubsystemNqn snapshot = new SubsystemNqn(volume.cluster(), volume.volume(), Optional.of(id));
+        SubsystemNqn snapshot =
+                new SubsystemNqn(volume.cluster(), volume.volume(), Optional.of(id));
         Await.until("it is taken", 60, () -> isTaken(volume.volume()));
         publish("saved", HOST, false);
         assertEquals(ErrorCode.FENCED, failure(() -> attach(snapshot, HOST)));

@@ -47,7 +47,12 @@ public sealed interface Command {
      * @param blockBytes the logical block size for NVMe hosts, 512 or 4096
      */
     record CreateVolume(
-            UUID request, String name, long sizeBytes, long extentBytes, VolumePolicy policy, int blockBytes)
+            UUID request,
+            String name,
+            long sizeBytes,
+            long extentBytes,
+            VolumePolicy policy,
+            int blockBytes)
             implements Command {
 
         /** Creates a command for a volume with the default block size. */

@@ -53,14 +53,20 @@ public final class Indexes {
     /** Rebuilds all indexes, for tables that were imported or written by a version without them. */
     public static void rebuild(Tables tables) {
         List<Table<?, ?>> all =
-                List.of(tables.placed(), tables.held(), tables.unsettled(), tables.heirs(), tables.published());
+                List.of(
+                        tables.placed(),
+                        tables.held(),
+                        tables.unsettled(),
+                        tables.heirs(),
+                        tables.published());
         all.forEach(Indexes::clear);
         tables.putTally(tables.tally().withVolumes(0));
         Indexes indexes = new Indexes(tables);
         tables.volumes().scan((_, row) -> indexes.volume(Optional.empty(), Optional.of(row)));
         tables.extents().scan((_, row) -> indexes.extent(Optional.empty(), Optional.of(row)));
         tables.locations().scan((_, row) -> indexes.location(Optional.empty(), Optional.of(row)));
-        tables.snapshots().scan((_, row) -> HostIndex.snapshot(tables, Optional.empty(), Optional.of(row)));
+        tables.snapshots()
+                .scan((_, row) -> HostIndex.snapshot(tables, Optional.empty(), Optional.of(row)));
     }
 
     private static <K> void clear(Table<K, ?> index) {

@@ -97,7 +97,8 @@ public final class CommandCodec {
                             .setSnapshots(c.snapshots())
                             .setKeepSnapshots(c.keepSnapshots());
             case Command.RegisterServer c -> p.setRegisterServer(register(c));
-            case Command.AdvertiseNvme c -> p.setAdvertiseNvme(NvmeCodec.advertisement(c.process(), c.address()));
+            case Command.AdvertiseNvme c ->
+                    p.setAdvertiseNvme(NvmeCodec.advertisement(c.process(), c.address()));
             case Command.SetDeviceSlow c ->
                     p.getSetDeviceSlowBuilder()
                             .setDevice(IdCodec.device(c.device()))
@@ -313,7 +314,7 @@ public final class CommandCodec {
                 p.getSizeBytes(),
                 p.getExtentBytes(),
                 IdCodec.policy(p.getPolicy()),
-p.hasBlockBytes() ? p.getBlockBytes() : VolumeRow.DEFAULT_BLOCK_BYTES);
+                p.hasBlockBytes() ? p.getBlockBytes() : VolumeRow.DEFAULT_BLOCK_BYTES);
     }
 
     private static Requests.RegisterServer register(Command.RegisterServer c) {

@@ -79,7 +79,8 @@ public final class EventCodec {
                             .setVolume(e.volume().value())
                             .setNext(RowCodec.encode(e.next()));
             case Event.SnapshotPublished e -> p.setSnapshotPublished(NvmeCodec.encode(e));
-            case Event.NvmeAdvertised e -> p.setNvmeAdvertised(NvmeCodec.advertisement(e.process(), e.address()));
+            case Event.NvmeAdvertised e ->
+                    p.setNvmeAdvertised(NvmeCodec.advertisement(e.process(), e.address()));
             case Event.VolumeConfigured e ->
                     p.getVolumeConfiguredBuilder()
                             .setVolume(e.volume().value())

@@ -81,7 +81,7 @@ public final class RowCodec {
                 decode(p.getPublications()),
                 p.getFlattening(),
                 p.getTrimmed(),
-p.getBlockBytes() == 0 ? VolumeRow.DEFAULT_BLOCK_BYTES : p.getBlockBytes());
+                p.getBlockBytes() == 0 ? VolumeRow.DEFAULT_BLOCK_BYTES : p.getBlockBytes());
     }
 
     static Rows.Publications encode(Publications all) {
@@ -298,7 +298,7 @@ p.getBlockBytes() == 0 ? VolumeRow.DEFAULT_BLOCK_BYTES : p.getBlockBytes());
                 p.getDeleted(),
                 p.hasGroup() ? Optional.of(decode(p.getGroup())) : Optional.empty(),
                 p.getSchedule(),
-decode(p.getPublications()));
+                decode(p.getPublications()));
     }
 
     static List<Rows.ExtentCut> cuts(List<ExtentCut> cuts) {
@@ -374,7 +374,7 @@ decode(p.getPublications()));
                 p.getNonce(),
                 p.getDraining(),
                 MaintenanceCodec.decode(p.hasMaintenance(), p.getMaintenance()),
-p.hasNvme() ? Optional.of(NvmeCodec.decode(p.getNvme())) : Optional.empty());
+                p.hasNvme() ? Optional.of(NvmeCodec.decode(p.getNvme())) : Optional.empty());
     }
 
     /** Converts to protobuf. */
@@ -468,7 +468,7 @@ p.hasNvme() ? Optional.of(NvmeCodec.decode(p.getNvme())) : Optional.empty());
                         ranges(p.getSpared().getVolumesList()),
                         ranges(p.getSpared().getMirrorsList())),
                 !p.getBalancerDisabled(),
-p.getNextNvmeSlot());
+                p.getNextNvmeSlot());
     }
 
     private static Rows.SparedIds encode(SparedIds spared) {

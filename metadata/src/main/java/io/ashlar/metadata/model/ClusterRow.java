@@ -65,28 +65,43 @@ public record ClusterRow(
     /** Returns a copy with this cluster id. */
     public ClusterRow withId(ClusterId cluster) {
         return new ClusterRow(
-                Optional.of(cluster), next, settings, snapshotsEnded, spared, balancerEnabled, nextNvmeSlot);
+                Optional.of(cluster),
+                next,
+                settings,
+                snapshotsEnded,
+                spared,
+                balancerEnabled,
+                nextNvmeSlot);
     }
 
     /** Returns a copy with these id counters. */
     public ClusterRow withNext(Counters counters) {
-        return new ClusterRow(id, counters, settings, snapshotsEnded, spared, balancerEnabled, nextNvmeSlot);
+        return new ClusterRow(
+                id, counters, settings, snapshotsEnded, spared, balancerEnabled, nextNvmeSlot);
     }
 
     /** Returns a copy with these settings. */
     public ClusterRow withSettings(ClusterSettings changed) {
-        return new ClusterRow(id, next, changed, snapshotsEnded, spared, balancerEnabled, nextNvmeSlot);
+        return new ClusterRow(
+                id, next, changed, snapshotsEnded, spared, balancerEnabled, nextNvmeSlot);
     }
 
     /** Returns a copy that counts {@code more} additional removed snapshots. */
     public ClusterRow withSnapshotsEnded(int more) {
-        return new ClusterRow(id, next, settings, snapshotsEnded + more, spared, balancerEnabled, nextNvmeSlot);
+        return new ClusterRow(
+                id, next, settings, snapshotsEnded + more, spared, balancerEnabled, nextNvmeSlot);
     }
 
     /** Returns a copy whose counters jump to {@code beyond}, and that records the skipped ids. */
     public ClusterRow sparing(Counters beyond) {
         return new ClusterRow(
-                id, beyond, settings, snapshotsEnded, spared.and(next, beyond), balancerEnabled, nextNvmeSlot);
+                id,
+                beyond,
+                settings,
+                snapshotsEnded,
+                spared.and(next, beyond),
+                balancerEnabled,
+                nextNvmeSlot);
     }
 
     /** Returns the mirror ids that these tables have allocated. */

@@ -40,8 +40,8 @@ public final class NvmePaths {
      * Returns the paths of a volume, best first.
      *
      * @param placed the server of each mirror, in the order of the extents. It is read only until
-     *     enough servers are found. The mirrors of one extent are spread over zones, and so are
-     *     the paths
+     *     enough servers are found. The mirrors of one extent are spread over zones, and so are the
+     *     paths
      */
     public static List<NvmePort> of(
             VolumeId volume, Stream<ServerId> placed, Collection<ServerRow> servers) {

@@ -42,7 +42,17 @@ public record ServerRow(
             long nonce,
             boolean draining,
             Optional<MaintenanceWindow> maintenance) {
-        this(id, identity, zone, peerAddress, nbdAddress, state, nonce, draining, maintenance, Optional.empty());
+        this(
+                id,
+                identity,
+                zone,
+                peerAddress,
+                nbdAddress,
+                state,
+                nonce,
+                draining,
+                maintenance,
+                Optional.empty());
     }
 
     /** Creates the row of a server that is not in maintenance mode. */
@@ -85,7 +95,16 @@ public record ServerRow(
     /** Returns a copy with this session state. */
     public ServerRow withState(ServerState next) {
         return new ServerRow(
-                id, identity, zone, peerAddress, nbdAddress, next, nonce, draining, maintenance, nvme);
+                id,
+                identity,
+                zone,
+                peerAddress,
+                nbdAddress,
+                next,
+                nonce,
+                draining,
+                maintenance,
+                nvme);
     }
 
     /** Returns a copy with this draining flag. */
@@ -97,6 +116,15 @@ public record ServerRow(
     /** Returns a copy with this NVMe port, or without one. */
     public ServerRow withNvme(Optional<NvmePort> port) {
         return new ServerRow(
-                id, identity, zone, peerAddress, nbdAddress, state, nonce, draining, maintenance, port);
+                id,
+                identity,
+                zone,
+                peerAddress,
+                nbdAddress,
+                state,
+                nonce,
+                draining,
+                maintenance,
+                port);
     }
 }

@@ -53,7 +53,19 @@ public record SnapshotRow(
             boolean deleted,
             Optional<SnapshotGroup> group,
             long schedule) {
-        this(id, volume, name, sizeBytes, atMillis, cuts, origin, heirs, deleted, group, schedule, Publications.NONE);
+        this(
+                id,
+                volume,
+                name,
+                sizeBytes,
+                atMillis,
+                cuts,
+                origin,
+                heirs,
+                deleted,
+                group,
+                schedule,
+                Publications.NONE);
     }
 
     /** Creates a manual snapshot without a parent, clones or a group. */
@@ -100,8 +112,18 @@ public record SnapshotRow(
     /** Returns a copy with this id. */
     public SnapshotRow withId(SnapshotId other) {
         return new SnapshotRow(
-                other, volume, name, sizeBytes, atMillis, cuts, origin, heirs, deleted, group,
-                schedule, publications);
+                other,
+                volume,
+                name,
+                sizeBytes,
+                atMillis,
+                cuts,
+                origin,
+                heirs,
+                deleted,
+                group,
+                schedule,
+                publications);
     }
 
     /** Returns a copy with this group and stage. */
@@ -117,51 +139,117 @@ public record SnapshotRow(
                 heirs,
                 deleted,
                 Optional.of(of),
-                schedule, publications);
+                schedule,
+                publications);
     }
 
     /** Returns a copy that belongs to this schedule or job. */
     public SnapshotRow of(long maker) {
         return new SnapshotRow(
-                id, volume, name, sizeBytes, atMillis, cuts, origin, heirs, deleted, group, maker, publications);
+                id,
+                volume,
+                name,
+                sizeBytes,
+                atMillis,
+                cuts,
+                origin,
+                heirs,
+                deleted,
+                group,
+                maker,
+                publications);
     }
 
     /** Returns a copy with these snapshot points. */
     public SnapshotRow taken(List<ExtentCut> places) {
         return new SnapshotRow(
-                id, volume, name, sizeBytes, atMillis, places, origin, heirs, deleted, group,
-                schedule, publications);
+                id,
+                volume,
+                name,
+                sizeBytes,
+                atMillis,
+                places,
+                origin,
+                heirs,
+                deleted,
+                group,
+                schedule,
+                publications);
     }
 
     /** Returns a copy with this size. */
     public SnapshotRow withSize(long bytes) {
         return new SnapshotRow(
-                id, volume, name, bytes, atMillis, cuts, origin, heirs, deleted, group, schedule, publications);
+                id,
+                volume,
+                name,
+                bytes,
+                atMillis,
+                cuts,
+                origin,
+                heirs,
+                deleted,
+                group,
+                schedule,
+                publications);
     }
 
     /** Returns a copy with this parent snapshot. */
     public SnapshotRow withOrigin(Optional<Origin> from) {
         return new SnapshotRow(
-                id, volume, name, sizeBytes, atMillis, cuts, from, heirs, deleted, group, schedule, publications);
+                id,
+                volume,
+                name,
+                sizeBytes,
+                atMillis,
+                cuts,
+                from,
+                heirs,
+                deleted,
+                group,
+                schedule,
+                publications);
     }
 
     /** Returns a copy with this reference count. */
     public SnapshotRow withHeirs(int count) {
         return new SnapshotRow(
-                id, volume, name, sizeBytes, atMillis, cuts, origin, count, deleted, group,
-                schedule, publications);
+                id,
+                volume,
+                name,
+                sizeBytes,
+                atMillis,
+                cuts,
+                origin,
+                count,
+                deleted,
+                group,
+                schedule,
+                publications);
     }
 
     /** Returns a copy with these publications. */
     public SnapshotRow withPublications(Publications next) {
         return new SnapshotRow(
-                id, volume, name, sizeBytes, atMillis, cuts, origin, heirs, deleted, group, schedule, next);
+                id, volume, name, sizeBytes, atMillis, cuts, origin, heirs, deleted, group,
+                schedule, next);
     }
 
     /** Returns a copy that is marked as deleted. */
     public SnapshotRow asDeleted() {
         return new SnapshotRow(
-                id, volume, name, sizeBytes, atMillis, cuts, origin, heirs, true, group, schedule, publications);
+                id,
+                volume,
+                name,
+                sizeBytes,
+                atMillis,
+                cuts,
+                origin,
+                heirs,
+                true,
+                group,
+                schedule,
+                publications);
     }
 
     /** Whether both rows describe the same snapshot with the same snapshot points. */

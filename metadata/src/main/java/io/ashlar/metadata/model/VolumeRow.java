@@ -63,7 +63,21 @@ public record VolumeRow(
             Publications publications,
             boolean flattening,
             boolean trimmed) {
-        this(id, name, sizeBytes, extentBytes, extents, policy, lease, grownIn, origin, deleted, publications, flattening, trimmed, DEFAULT_BLOCK_BYTES);
+        this(
+                id,
+                name,
+                sizeBytes,
+                extentBytes,
+                extents,
+                policy,
+                lease,
+                grownIn,
+                origin,
+                deleted,
+                publications,
+                flattening,
+                trimmed,
+                DEFAULT_BLOCK_BYTES);
     }
 
     /** Creates a volume that is neither being flattened nor trimmed. */

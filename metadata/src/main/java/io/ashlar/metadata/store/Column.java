@@ -90,7 +90,8 @@ record Column<K, V>(
     /**
      * Returns the database format that a volume's row requires. The first version would drop a
      * volume's publications, limits and key, so it must not open a database that has any. Versions
-     * of the second format would drop the rules for its mirrors, and those of the third its block size.
+     * of the second format would drop the rules for its mirrors, and those of the third its block
+     * size.
      */
     private static long formatOf(VolumeRow row) {
         if (row.blockBytes() != VolumeRow.DEFAULT_BLOCK_BYTES) {
@@ -150,7 +151,7 @@ record Column<K, V>(
                     bytes -> new ServerId(Keys.text(bytes)),
                     row -> RowCodec.encode(row).toByteArray(),
                     parser("servers", Rows.ServerRow.parser(), RowCodec::decode),
-row -> row.nvme().isPresent() ? Store.FORMAT : Store.FIRST_FORMAT);
+                    row -> row.nvme().isPresent() ? Store.FORMAT : Store.FIRST_FORMAT);
 
     static final Column<DeviceId, DeviceRow> DEVICES =
             new Column<>(

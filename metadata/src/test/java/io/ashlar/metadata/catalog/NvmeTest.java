@@ -89,7 +89,12 @@ class NvmeTest {
     }
 
     private int slot(int n) {
-        return catalog.tables().servers().get(server(n)).flatMap(ServerRow::nvme).orElseThrow().slot();
+        return catalog.tables()
+                .servers()
+                .get(server(n))
+                .flatMap(ServerRow::nvme)
+                .orElseThrow()
+                .slot();
     }
 
     private static Command publish(String name, String node) {
@@ -160,7 +165,8 @@ class NvmeTest {
     @Test
     void serversThatAdvertiseAtOnceGetDifferentSlots() {
         MemoryTables tables = imported(exported());
-        List<Plan> plans = Stream.of(1, 2).map(n -> Planner.plan(tables, advertise(n, 4420))).toList();
+        List<Plan> plans =
+                Stream.of(1, 2).map(n -> Planner.plan(tables, advertise(n, 4420))).toList();
 
         plans.forEach(plan -> Applier.apply(tables, ((Plan.Proposed) plan).event()));
 
@@ -203,20 +209,33 @@ class NvmeTest {
         refused(ErrorCode.CONFLICT, "no server listens", publish("db", HOST));
         accepted(advertise(1, 4420));
         runs(2, ServerReport.BALANCING);
-        refused(ErrorCode.WRONG_VERSION, "'server-2' runs a version without NVMe", publish("db", HOST));
+        refused(
+                ErrorCode.WRONG_VERSION,
+                "'server-2' runs a version without NVMe",
+                publish("db", HOST));
         accepted(publish("db", "an NBD client"));
 
         runs(2, ServerReport.NVME);
         accepted(publish("db", HOST));
 
         runs(2, ServerReport.BALANCING);
-        refused(ErrorCode.WRONG_VERSION, "without NVMe", new Command.AcquireLease(db, holder(2, 1), true));
+        refused(
+                ErrorCode.WRONG_VERSION,
+                "without NVMe",
+                new Command.AcquireLease(db, holder(2, 1), true));
     }
 
     @Test
     void refusesAMalformedNqn() {
         allListen();
-        for (String nqn : List.of("nqn.", "nqn.a b", "nqn.a\0", "nqn.\n", "nqn.ä", "nqn." + "a".repeat(220))) {
+        for (String nqn :
+                List.of(
+                        "nqn.",
+                        "nqn.a b",
+                        "nqn.a\0",
+                        "nqn.\n",
+                        "nqn.ä",
+                        "nqn." + "a".repeat(220))) {
             refused(ErrorCode.INVALID, "NQN", publish("db", nqn));
         }
         accepted(publish("db", "nqn." + "a".repeat(219)));
@@ -252,7 +271,9 @@ class NvmeTest {
 
         VolumeView view = view(accepted(exclusive));
 
-        assertEquals(Publications.NONE.with(HOST, true, true), view.snapshots().getFirst().publications());
+        assertEquals(
+                Publications.NONE.with(HOST, true, true),
+                view.snapshots().getFirst().publications());
         assertEquals(Publications.NONE, view.volume().publications());
         assertFalse(view.volume().outgrown(), "the volume's clients are not affected");
         accepted(new Command.UnpublishVolume("db@s", "", 0));
@@ -341,7 +362,8 @@ class NvmeTest {
 
         refused(ErrorCode.INVALID, "multiple of 4096", new Command.GrowVolume(id, GIB + 512));
         refused(ErrorCode.INVALID, "multiple of 4096", cloneOf("v", GIB + 512));
-        assertEquals(4096, view(accepted(new Command.GrowVolume(id, 2 * GIB))).volume().blockBytes());
+        assertEquals(
+                4096, view(accepted(new Command.GrowVolume(id, 2 * GIB))).volume().blockBytes());
         assertEquals(4096, view(accepted(cloneOf("v", 0))).volume().blockBytes());
     }
 
@@ -387,6 +409,7 @@ class NvmeTest {
                         ? new TableRow.Server(server.withNvme(port))
                         : row);
         assertEquals(
-                ErrorCode.INVALID, assertThrows(StorageException.class, () -> imported(rows)).code());
+                ErrorCode.INVALID,
+                assertThrows(StorageException.class, () -> imported(rows)).code());
     }
 }

@@ -504,7 +504,7 @@ final class Samples {
                 new Ask.Of(new Query.ShowBalance(true)),
                 new Ask.Of(new Query.ShowVolume("db", true)),
                 new Ask.Of(new Query.ListVolumes(false, VolumeSelection.ALL, true)),
-new Ask.Of(new Query.ListSubsystems("nqn.host")));
+                new Ask.Of(new Query.ListSubsystems("nqn.host")));
     }
 
     static List<Reply> replies() {
@@ -789,14 +789,27 @@ new Ask.Of(new Query.ListSubsystems("nqn.host")));
                         new Answer.TablePart(
                                 List.of(
                                         new TableRow.Cluster(
-                                                ClusterRow.UNFORMED.withBalancerEnabled(false))), true)),
-                new Reply.Answered(new Answer.Subsystems(List.of(
-                    new Answer.Subsystem(new SubsystemNqn(CLUSTER, VOLUME, Optional.empty()), List.of(NVME)),
-                    new Answer.Subsystem(new SubsystemNqn(CLUSTER, VOLUME, Optional.of(SNAPSHOT)), List.of())))),
-                new Reply.Answered(new Answer.TablePart(List.of(
-                    new TableRow.Cluster(ClusterRow.UNFORMED.withNextNvmeSlot(7)),
-                    new TableRow.Server(SERVER_ROW.withNvme(Optional.of(NVME))),
-                    new TableRow.Volume(VOLUME_ROW.withBlockBytes(4096)),
-                    new TableRow.Snapshot(SNAPSHOT_ROW.withPublications(HOSTS))), true)));
+                                                ClusterRow.UNFORMED.withBalancerEnabled(false))),
+                                true)),
+                new Reply.Answered(
+                        new Answer.Subsystems(
+                                List.of(
+                                        new Answer.Subsystem(
+                                                new SubsystemNqn(CLUSTER, VOLUME, Optional.empty()),
+                                                List.of(NVME)),
+                                        new Answer.Subsystem(
+                                                new SubsystemNqn(
+                                                        CLUSTER, VOLUME, Optional.of(SNAPSHOT)),
+                                                List.of())))),
+                new Reply.Answered(
+                        new Answer.TablePart(
+                                List.of(
+                                        new TableRow.Cluster(
+                                                ClusterRow.UNFORMED.withNextNvmeSlot(7)),
+                                        new TableRow.Server(SERVER_ROW.withNvme(Optional.of(NVME))),
+                                        new TableRow.Volume(VOLUME_ROW.withBlockBytes(4096)),
+                                        new TableRow.Snapshot(
+                                                SNAPSHOT_ROW.withPublications(HOSTS))),
+                                true)));
     }
 }

@@ -217,7 +217,14 @@ class StoreTest {
     @Test
     void aBlockSizeRaisesTheFormat(@TempDir Path directory) {
         VolumeRow row =
-                new VolumeRow(new VolumeId(1), "v", 1 << 20, 1 << 20, List.of(new ExtentId(1)), new VolumePolicy(3, 1), Lease.NEVER)
+                new VolumeRow(
+                                new VolumeId(1),
+                                "v",
+                                1 << 20,
+                                1 << 20,
+                                List.of(new ExtentId(1)),
+                                new VolumePolicy(3, 1),
+                                Lease.NEVER)
                         .withBlockBytes(4096);
         try (Store store = Store.open(directory.resolve("live"))) {
             store.apply(

@@ -146,7 +146,8 @@ public final class BackupRestore {
                     "volume '%s' was encrypted when it was saved: add --master-key FILE to encrypt the new one"
                             .formatted(backup.volume()));
         }
-        new VolumeCreation(cluster).create(name, backup.size(), 0, policy, backups.blockBytes(backup));
+        new VolumeCreation(cluster)
+                .create(name, backup.size(), 0, policy, backups.blockBytes(backup));
     }
 
     private void write(String name, boolean zeroFirst) {

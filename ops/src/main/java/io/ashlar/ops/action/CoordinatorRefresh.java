@@ -40,7 +40,9 @@ final class CoordinatorRefresh {
                                         TIMEOUT.toSeconds()));
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-            now = metadata.ask(new Query.ReadVolume(changed.volume().id()), Answer.Volume.class).view();
+            now =
+                    metadata.ask(new Query.ReadVolume(changed.volume().id()), Answer.Volume.class)
+                            .view();
         }
         return now;
     }

@@ -45,9 +45,11 @@ public final class VolumeCreation {
      * @param blockBytes the logical block size for NVMe hosts
      * @throws StorageException {@code WRONG_VERSION} if the group ignored a setting
      */
-    public VolumeView create(String name, long sizeBytes, long extentBytes, VolumePolicy policy, int blockBytes) {
+    public VolumeView create(
+            String name, long sizeBytes, long extentBytes, VolumePolicy policy, int blockBytes) {
         Command command =
-                new Command.CreateVolume(UUID.randomUUID(), name, sizeBytes, extentBytes, policy, blockBytes);
+                new Command.CreateVolume(
+                        UUID.randomUUID(), name, sizeBytes, extentBytes, policy, blockBytes);
         VolumeView created = metadata.submit(command, Answer.Volume.class).view();
         if (!created.volume().policy().key().equals(policy.key())) {
             metadata.submit(new Command.DeleteVolume(name, false), Answer.Done.class);

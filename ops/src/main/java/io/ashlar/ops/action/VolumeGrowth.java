@@ -25,7 +25,8 @@ public final class VolumeGrowth {
     public VolumeReport run(long sizeBytes, boolean reconnect) {
         VolumeId id = Answers.volume(metadata.ask(new Query.ShowVolume(volume))).volume().id();
         VolumeView grown = Answers.volume(metadata.submit(new Command.GrowVolume(id, sizeBytes)));
-        VolumeReport report = VolumeReport.of(CoordinatorRefresh.await(MetadataRequests.over(metadata), grown));
+        VolumeReport report =
+                VolumeReport.of(CoordinatorRefresh.await(MetadataRequests.over(metadata), grown));
         if (reconnect) {
             new ClientReconnect(metadata, volume).run();
         }

@@ -158,11 +158,7 @@ public final class VolumePublication {
      * @param node the node's id; empty for all nodes
      */
     public void unpublish(String node) {
-        long number =
-publications()
-                        .of(node)
-                        .map(Publication::number)
-                        .orElse(0L);
+        long number = publications().of(node).map(Publication::number).orElse(0L);
         if (number != 0 || node.isEmpty()) {
             metadata.submit(new Command.UnpublishVolume(volume, node, number), Answer.Volume.class);
         }
@@ -176,10 +172,7 @@ publications()
      * @throws StorageException {@code NOT_FOUND} if the volume is not published to that node
      */
     public DoneReport revoke(Optional<String> node, UnaryOperator<String> nodeId) {
-        List<String> nodes =
-                publications().rows().stream()
-                        .map(Publication::node)
-                        .toList();
+        List<String> nodes = publications().rows().stream().map(Publication::node).toList();
         String id = node.map(name -> find(nodes, name, nodeId.apply(name))).orElse("");
         metadata.submit(new Command.UnpublishVolume(volume, id, 0), Answer.Volume.class);
         if (SnapshotName.of(volume).isEmpty()) {

@@ -202,6 +202,10 @@ final class BackupCreation {
         return new Root(
                 backup,
                 new Root.Extension(
-                        roots.nextSequence(), baseline.timeline(), baseline.isFull(), savedBytes, source.blockBytes()));
+                        roots.nextSequence(),
+                        baseline.timeline(),
+                        baseline.isFull(),
+                        savedBytes,
+                        source.blockBytes()));
     }
 }

@@ -152,7 +152,7 @@ final class DevCommand implements Runnable {
                 directory.toAbsolutePath(),
                 list(cluster.group()),
                 list(cluster.nbd()),
-list(cluster.nvme()));
+                list(cluster.nvme()));
         HostPort first = cluster.nbd().getFirst();
         for (VolumeRow volume : volumes()) {
             out.printf(

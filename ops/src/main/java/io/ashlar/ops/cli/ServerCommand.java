@@ -253,7 +253,11 @@ final class ServerCommand implements Runnable {
                         () -> ServerProcess.start(config, session.namedGroup()));
         var _ = process.replaced().thenRun(() -> System.exit(1));
         endpoint.serve(
-                "server " + name + " on nbd://" + process.nbd() + process.nvme().map(at -> " and NVMe " + at).orElse(""),
+                "server "
+                        + name
+                        + " on nbd://"
+                        + process.nbd()
+                        + process.nvme().map(at -> " and NVMe " + at).orElse(""),
                 readyFile,
                 process,
                 process::exportMetrics,
@@ -292,7 +296,7 @@ final class ServerCommand implements Runnable {
                     directWrites == OnOff.ON,
                     inlineIo == OnOff.ON,
                     Duration.ofSeconds(leaseFollowDelay),
-nvme.config());
+                    nvme.config());
         } catch (IllegalArgumentException e) {
             throw new StorageException(ErrorCode.INVALID, String.valueOf(e.getMessage()), e);
         }

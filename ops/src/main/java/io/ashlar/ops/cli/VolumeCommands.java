@@ -110,7 +110,8 @@ final class VolumeCommands {
         Optional<WrappedKey> key = VolumeCreation.newKey(masterKey);
         VolumePolicy wanted = policy.of(DEFAULT_POLICY).withKey(key);
         VolumeView created =
-                new VolumeCreation(session).create(name, size.bytes(), extentSize.bytes(), wanted, blockBytes);
+                new VolumeCreation(session)
+                        .create(name, size.bytes(), extentSize.bytes(), wanted, blockBytes);
         if (!created.volume().policy().equals(wanted)) {
             throw new StorageException(
                     ErrorCode.WRONG_VERSION,
@@ -221,7 +222,10 @@ final class VolumeCommands {
                 session.withClient(metadata -> {
                     VolumeView view = Answers.volume(metadata.ask(new ShowVolume(name, deleted)));
                     VolumeReport report =
-                            VolumeReport.of(view).withBackups(metadata).withEnforcement(metadata).withHosts(view, metadata);
+                            VolumeReport.of(view)
+                                    .withBackups(metadata)
+                                    .withEnforcement(metadata)
+                                    .withHosts(view, metadata);
                     return view.volume()
                             .origin()
                             .map(origin -> report.ofClone(name(metadata, origin)))
@@ -250,7 +254,8 @@ final class VolumeCommands {
                             names = "--size",
                             required = true,
                             paramLabel = "SIZE",
-                            description = "The new total size. It must be a multiple of the block size.")
+                            description =
+                                    "The new total size. It must be a multiple of the block size.")
                     ByteSize size,
             @Option(names = "--reconnect", description = "Runs 'volume reconnect' afterwards.")
                     boolean reconnect) {

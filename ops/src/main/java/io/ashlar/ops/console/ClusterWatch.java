@@ -156,7 +156,9 @@ public final class ClusterWatch {
                             .tables
                             .map(tables ->
                                     new Detail(
-                                            VolumeReport.of(view).withBackups(metadata).withHosts(view, metadata),
+                                            VolumeReport.of(view)
+                                                    .withBackups(metadata)
+                                                    .withHosts(view, metadata),
                                             VolumeDiagnosis.of(view, tables)))
                             .map(detail -> Content.json(Json.line(detail)));
             case Answer.Rejected(ErrorCode code, _) when code == ErrorCode.NOT_FOUND ->

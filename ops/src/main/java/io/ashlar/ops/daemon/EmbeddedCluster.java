@@ -95,23 +95,23 @@ public final class EmbeddedCluster implements AutoCloseable {
     private ServerConfig config(Path home, int basePort, int number) {
         Path device = home.resolve("device-1");
         return new ServerConfig(
-                new ServerId("server-" + number),
-                "zone-" + number,
-                home,
-                // The devices share one file system, so divide its free space among them.
-                List.of(new OneDevice(device, DeviceOption.freeSpace(device, MEMBERS))),
-                group.stream().map(HostPort::toString).collect(Collectors.joining(",")),
-                local(basePort + PEER_PORTS + number),
-                local(basePort + NBD_PORTS + number),
-                List.of(),
-                Optional.empty(),
-                1,
-                Timing.DEFAULT,
-                ServerConfig.DEFAULT_RESYNC,
-                ServerConfig.Scrub.DEFAULT,
-                Security.NONE,
-                ServerConfig.DEFAULT_MAP)
-.withNvme(Optional.of(new NvmeConfig(local(basePort + NVME_PORTS + number))));
+                        new ServerId("server-" + number),
+                        "zone-" + number,
+                        home,
+                        // The devices share one file system, so divide its free space among them.
+                        List.of(new OneDevice(device, DeviceOption.freeSpace(device, MEMBERS))),
+                        group.stream().map(HostPort::toString).collect(Collectors.joining(",")),
+                        local(basePort + PEER_PORTS + number),
+                        local(basePort + NBD_PORTS + number),
+                        List.of(),
+                        Optional.empty(),
+                        1,
+                        Timing.DEFAULT,
+                        ServerConfig.DEFAULT_RESYNC,
+                        ServerConfig.Scrub.DEFAULT,
+                        Security.NONE,
+                        ServerConfig.DEFAULT_MAP)
+                .withNvme(Optional.of(new NvmeConfig(local(basePort + NVME_PORTS + number))));
     }
 
     private static IntStream members() {

@@ -82,7 +82,8 @@ public final class ClusterCheck {
                                     .formatted(server.id(), server.id())));
             return;
         }
-        List<HostPort> addresses = new ArrayList<>(List.of(server.peerAddress(), server.nbdAddress()));
+        List<HostPort> addresses =
+                new ArrayList<>(List.of(server.peerAddress(), server.nbdAddress()));
         server.nvme().ifPresent(port -> addresses.add(port.address()));
         for (HostPort address : addresses) {
             if (!listens.test(address)) {

@@ -16,6 +16,7 @@ public record NbdExportReport(
     @Override
     public String text() {
         return "published %s to %s%s\n\nIts export name is %s. Attach at any of\n%s"
-                .formatted(name, node, readOnly ? ", read-only" : "", export, String.join("\n", uris));
+                .formatted(
+                        name, node, readOnly ? ", read-only" : "", export, String.join("\n", uris));
     }
 }

@@ -42,7 +42,9 @@ public record NvmeReport(
     public static List<NvmeReport> of(ClusterId cluster, VolumeView view, List<ServerRow> servers) {
         VolumeRow volume = view.volume();
         List<String> addresses =
-                NvmePaths.of(view, servers).stream().map(port -> port.address().toString()).toList();
+                NvmePaths.of(view, servers).stream()
+                        .map(port -> port.address().toString())
+                        .toList();
         List<NvmeReport> reports = new ArrayList<>();
         if (!volume.deleted()) {
             SubsystemNqn nqn = new SubsystemNqn(cluster, volume.id(), Optional.empty());
@@ -97,7 +99,8 @@ public record NvmeReport(
 
     private String options(String address) {
         HostPort server = HostPort.parse(address);
-        return "-t tcp -a %s -s %d -q %s".formatted(quoted(server.host()), server.port(), quoted(host));
+        return "-t tcp -a %s -s %d -q %s"
+                .formatted(quoted(server.host()), server.port(), quoted(host));
     }
 
     /** Quotes a word for a shell, because users paste these commands. */

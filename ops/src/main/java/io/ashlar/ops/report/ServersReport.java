@@ -49,7 +49,7 @@ public record ServersReport(List<Server> servers, List<Warning> problems) implem
             Optional<String> version,
             List<Unreached> unreached,
             Optional<Maintenance> maintenance,
-Optional<String> nvme) {
+            Optional<String> nvme) {
         /** Creates a server that is not in maintenance mode, and does not listen for NVMe. */
         public Server(
                 String name,
@@ -73,7 +73,8 @@ Optional<String> nvme) {
                     mirrors,
                     version,
                     unreached,
-                    Optional.empty(), Optional.empty());
+                    Optional.empty(),
+                    Optional.empty());
         }
     }
 
@@ -179,7 +180,7 @@ Optional<String> nvme) {
                                 new Unreached(u.server().name(), u.since().toSeconds(), u.reason()))
                         .toList(),
                 row.maintenance().map(Maintenance::of),
-row.nvme().map(port -> port.address().toString()));
+                row.nvme().map(port -> port.address().toString()));
     }
 
     private static Device device(DeviceRow row, Usage usage, ServerReport report) {

@@ -78,8 +78,8 @@ public record VolumeReport(
         int minCopies,
         List<Publication> publications,
         List<String> readOnlyNotEnforcedBy,
-int blockSize,
-List<NvmeReport> nvme)
+        int blockSize,
+        List<NvmeReport> nvme)
         implements Report {
 
     /** Creates a report without backup information or placement rules. */
@@ -118,7 +118,10 @@ List<NvmeReport> nvme)
                 Optional.empty(),
                 false,
                 1,
-List.of(), List.of(), VolumeRow.DEFAULT_BLOCK_BYTES, List.of());
+                List.of(),
+                List.of(),
+                VolumeRow.DEFAULT_BLOCK_BYTES,
+                List.of());
     }
 
     /** A node that may use the volume, and the NBD export name that it attaches. */
@@ -236,7 +239,10 @@ List.of(), List.of(), VolumeRow.DEFAULT_BLOCK_BYTES, List.of());
                                         row.node(),
                                         new PublishedName(volume.name(), row.number()).toString(),
                                         row.readOnly()))
-.toList(), List.of(), volume.blockBytes(), List.of());
+                        .toList(),
+                List.of(),
+                volume.blockBytes(),
+                List.of());
     }
 
     /** A copy that names the servers which do not enforce the volume's read-only publications. */
@@ -266,7 +272,9 @@ List.of(), List.of(), VolumeRow.DEFAULT_BLOCK_BYTES, List.of());
                 strictZones,
                 minCopies,
                 publications,
-                servers.below(ServerReport.READ_ONLY_PUBLICATIONS), blockSize, nvme);
+                servers.below(ServerReport.READ_ONLY_PUBLICATIONS),
+                blockSize,
+                nvme);
     }
 
     /** A copy that says how NVMe hosts attach the volume and its snapshots. */
@@ -280,10 +288,34 @@ List.of(), List.of(), VolumeRow.DEFAULT_BLOCK_BYTES, List.of());
                         ask(metadata, new Query.ShowStatus(true), Answer.Status.class).cluster(),
                         view,
                         ask(metadata, new Query.ListServers(), Answer.Servers.class).servers());
-        return new VolumeReport(name, id, size, extentSize, minInSync, coordinator, epoch, uris, extents, mirrors, snapshots, limits, origin, masterKey, lastBackup, backupSchedules, deviceClass, strictZones, minCopies, publications, readOnlyNotEnforcedBy, blockSize, hosts);
+        return new VolumeReport(
+                name,
+                id,
+                size,
+                extentSize,
+                minInSync,
+                coordinator,
+                epoch,
+                uris,
+                extents,
+                mirrors,
+                snapshots,
+                limits,
+                origin,
+                masterKey,
+                lastBackup,
+                backupSchedules,
+                deviceClass,
+                strictZones,
+                minCopies,
+                publications,
+                readOnlyNotEnforcedBy,
+                blockSize,
+                hosts);
     }
 
-    private static <A extends Answer> A ask(MetadataClient metadata, Query query, Class<A> expected) {
+    private static <A extends Answer> A ask(
+            MetadataClient metadata, Query query, Class<A> expected) {
         Answer answer = metadata.ask(query);
         if (answer instanceof Answer.Rejected(ErrorCode code, String message)) {
             throw new StorageException(code, message);
@@ -314,7 +346,9 @@ List.of(), List.of(), VolumeRow.DEFAULT_BLOCK_BYTES, List.of());
                 strictZones,
                 minCopies,
                 publications,
-                readOnlyNotEnforcedBy, blockSize, nvme);
+                readOnlyNotEnforcedBy,
+                blockSize,
+                nvme);
     }
 
     /**
@@ -359,7 +393,9 @@ List.of(), List.of(), VolumeRow.DEFAULT_BLOCK_BYTES, List.of());
                 strictZones,
                 minCopies,
                 publications,
-                readOnlyNotEnforcedBy, blockSize, nvme);
+                readOnlyNotEnforcedBy,
+                blockSize,
+                nvme);
     }
 
     private static List<String> uris(VolumeView view) {
@@ -480,7 +516,9 @@ List.of(), List.of(), VolumeRow.DEFAULT_BLOCK_BYTES, List.of());
         """
                         .formatted(volume, sets, places, String.join("\n", uris), decisions())
                 + origin.map(from -> "\n\nclone of\n" + from).orElse("")
-                + (blockSize == VolumeRow.DEFAULT_BLOCK_BYTES ? "" : "\n\nblock size\n" + blockSize + " bytes")
+                + (blockSize == VolumeRow.DEFAULT_BLOCK_BYTES
+                        ? ""
+                        : "\n\nblock size\n" + blockSize + " bytes")
                 + published()
                 + hosts()
                 + rules()

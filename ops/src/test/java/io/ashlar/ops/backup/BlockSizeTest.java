@@ -54,7 +54,12 @@ class BlockSizeTest {
                         return expected.cast(
                                 query instanceof Query.ListVolumes
                                         ? new Answer.Volumes(existing)
-                                        : new Answer.Volume(new VolumeView(existing.getFirst(), List.of(), Map.of(), Map.of())));
+                                        : new Answer.Volume(
+                                                new VolumeView(
+                                                        existing.getFirst(),
+                                                        List.of(),
+                                                        Map.of(),
+                                                        Map.of())));
                     }
 
                     @Override
@@ -74,9 +79,17 @@ class BlockSizeTest {
                     }
                 };
         BackupRestore restore =
-                new BackupRestore(cluster, model.backups(), model.find("monday"), false, () -> fail("nothing is copied"), _ -> {}, _ -> {});
+                new BackupRestore(
+                        cluster,
+                        model.backups(),
+                        model.find("monday"),
+                        false,
+                        () -> fail("nothing is copied"),
+                        _ -> {},
+                        _ -> {});
         Optional<OverwritePolicy> overwrite = Optional.of(new OverwritePolicy(true, false));
-        return assertThrows(StorageException.class, () -> restore.toVolume("db", overwrite, POLICY));
+        return assertThrows(
+                StorageException.class, () -> restore.toVolume("db", overwrite, POLICY));
     }
 
     @Test
@@ -87,7 +100,9 @@ class BlockSizeTest {
 
     @Test
     void aRestoreDoesNotOverwriteAVolumeWithAnother() {
-        VolumeRow small = new VolumeRow(new VolumeId(1), "db", 1L << 30, 1L << 30, List.of(), POLICY, Lease.NEVER);
+        VolumeRow small =
+                new VolumeRow(
+                        new VolumeId(1), "db", 1L << 30, 1L << 30, List.of(), POLICY, Lease.NEVER);
         String message = String.valueOf(failedRestore(List.of(small)).getMessage());
         assertTrue(message.contains("has 512-byte blocks"), message);
     }

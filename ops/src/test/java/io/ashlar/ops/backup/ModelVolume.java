@@ -91,7 +91,11 @@ final class ModelVolume {
         private final int blockBytes;
         private final NavigableMap<Long, Change> blocks;
 
-        private Snapshot(ClusterId cluster, SnapshotRow row, int blockBytes, NavigableMap<Long, Change> blocks) {
+        private Snapshot(
+                ClusterId cluster,
+                SnapshotRow row,
+                int blockBytes,
+                NavigableMap<Long, Change> blocks) {
             this.blockBytes = blockBytes;
             this.cluster = cluster;
             this.row = row;

@@ -61,7 +61,9 @@ class NvmeCliTest implements MetadataClient {
                         "zone",
                         new HostPort("127.0.0.1", 7001),
                         new HostPort("127.0.0.1", 8001),
-                        List.of(new Command.OfferedDevice(new DeviceId(new UUID(4, 1)), "/disk", 1L << 40))));
+                        List.of(
+                                new Command.OfferedDevice(
+                                        new DeviceId(new UUID(4, 1)), "/disk", 1L << 40))));
         ServerReport report = ServerReport.NONE.withAbilities(ServerReport.ABILITIES);
         catalog.ask(new Query.Heartbeat(SERVER.server(), SERVER.nonce(), report));
         listen(Optional.of(new HostPort("::1", 4420)));
@@ -101,7 +103,9 @@ class NvmeCliTest implements MetadataClient {
 
     private void takeSnapshot() {
         coordinate();
-        catalog.submit(new Command.PlanSnapshots(new UUID(5, 5), List.of(new Command.WantedSnapshot("db", "s")), 0));
+        catalog.submit(
+                new Command.PlanSnapshots(
+                        new UUID(5, 5), List.of(new Command.WantedSnapshot("db", "s")), 0));
         List<ExtentCut> cuts = List.of(new ExtentCut(db().extents().getFirst(), 1, 9));
         catalog.submit(new Command.SnapshotTaken(DB.volume(), new SnapshotId(2), 1, cuts));
     }
@@ -145,7 +149,8 @@ class NvmeCliTest implements MetadataClient {
 
         String device = "/dev/disk/by-id/nvme-uuid." + DB.namespaceUuid();
         assertContains("  nvme connect-all -t tcp -a ::1 -s 4420 -q " + HOST + "\n", text);
-        assertContains("  nvme connect -t tcp -a ::1 -s 4420 -q " + HOST + " -n " + DB + "\n", text);
+        assertContains(
+                "  nvme connect -t tcp -a ::1 -s 4420 -q " + HOST + " -n " + DB + "\n", text);
         assertContains(device, text);
         JsonNode again = json("volume publish db --json --host " + HOST);
         assertEquals(DB.toString(), again.path("subsystem").asText());
@@ -176,8 +181,11 @@ class NvmeCliTest implements MetadataClient {
 
     @Test
     void anNbdClientGetsItsExportName() throws IOException {
-        assertContains("nbd://127.0.0.1:8001/db:1", succeeds("volume publish db --node vm --shared"));
-        assertEquals("db:2", json("volume publish db --node vm2 --shared --json").path("export").asText());
+        assertContains(
+                "nbd://127.0.0.1:8001/db:1", succeeds("volume publish db --node vm --shared"));
+        assertEquals(
+                "db:2",
+                json("volume publish db --node vm2 --shared --json").path("export").asText());
     }
 
     @Test
@@ -200,13 +208,17 @@ class NvmeCliTest implements MetadataClient {
         JsonNode shown = json("-o json volume show db");
         assertEquals(4096, shown.path("blockSize").asInt());
         assertEquals(List.of("db", "db@s"), shown.path("nvme").findValuesAsText("name"));
-        assertEquals(List.of(DB.toString(), DB + ":2"), shown.path("nvme").findValuesAsText("subsystem"));
+        assertEquals(
+                List.of(DB.toString(), DB + ":2"),
+                shown.path("nvme").findValuesAsText("subsystem"));
         assertContains("NVMe, at [::1]:4420", succeeds("volume show db"));
         assertContains("block size\n4096 bytes", out);
         assertContains("[::1]:4420", succeeds("server list"));
 
         succeeds("volume unpublish db@s --host " + HOST);
-        assertEquals(List.of("db"), json("-o json volume show db").path("nvme").findValuesAsText("name"));
+        assertEquals(
+                List.of("db"),
+                json("-o json volume show db").path("nvme").findValuesAsText("name"));
         listen(Optional.empty());
         assertFalse(succeeds("server list").contains("NVME"), out);
     }
@@ -224,9 +236,12 @@ class NvmeCliTest implements MetadataClient {
         understood =
                 command ->
                         command instanceof Command.CreateVolume c
-                                ? new Command.CreateVolume(c.request(), c.name(), c.sizeBytes(), 0, c.policy())
+                                ? new Command.CreateVolume(
+                                        c.request(), c.name(), c.sizeBytes(), 0, c.policy())
                                 : command;
-        fails("without 4096-byte blocks", "volume create v --size 1GiB --mirrors 1 --block-size 4096");
+        fails(
+                "without 4096-byte blocks",
+                "volume create v --size 1GiB --mirrors 1 --block-size 4096");
         fails("no volume 'v'", "volume show v");
     }
 
@@ -235,7 +250,8 @@ class NvmeCliTest implements MetadataClient {
     }
 
     private static Optional<NvmeConfig> listener(String host, int port, int discoveryPort) {
-        return Optional.of(new NvmeConfig(new HostPort(host, port), Optional.empty(), discoveryPort));
+        return Optional.of(
+                new NvmeConfig(new HostPort(host, port), Optional.empty(), discoveryPort));
     }
 
     @Test
@@ -245,10 +261,12 @@ class NvmeCliTest implements MetadataClient {
         assertEquals(listener("fd00::1", 4420, 8009), config("--nvme", "fd00::1"));
         assertEquals(listener("fd00::1", 4420, 8009), config("--nvme", "[fd00::1]"));
         assertEquals(listener("fd00::1", 5, 0), config("--nvme", "[fd00::1]:5"));
-        assertEquals(listener("host", 4420, 0), config("--nvme", "host", "--nvme-discovery-port", "0"));
+        assertEquals(
+                listener("host", 4420, 0), config("--nvme", "host", "--nvme-discovery-port", "0"));
         assertEquals(
                 Optional.of(new HostPort("outside", 5)),
-                config("--nvme", "0.0.0.0:5", "--advertise-nvme", "outside").flatMap(NvmeConfig::advertised));
+                config("--nvme", "0.0.0.0:5", "--advertise-nvme", "outside")
+                        .flatMap(NvmeConfig::advertised));
         assertThrows(IllegalArgumentException.class, () -> config("--advertise-nvme", "host"));
         assertThrows(IllegalArgumentException.class, () -> config("--nvme", "host:port"));
     }

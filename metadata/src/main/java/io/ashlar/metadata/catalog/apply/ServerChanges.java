@@ -48,7 +48,7 @@ final class ServerChanges {
                         next.id(),
                         next.withDraining(draining)
                                 .withMaintenance(known.flatMap(ServerRow::maintenance))
-.withNvme(known.flatMap(ServerRow::nvme)));
+                                .withNvme(known.flatMap(ServerRow::nvme)));
         for (DeviceRow d : e.devices()) {
             tables.devices()
                     .put(d.id(), tables.devices().get(d.id()).map(d::withSettingsOf).orElse(d));

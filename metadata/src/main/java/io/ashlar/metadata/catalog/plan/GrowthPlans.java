@@ -38,7 +38,8 @@ final class GrowthPlans {
                             .formatted(row.name(), new ByteSize(row.sizeBytes())));
         }
         int has = row.extents().size();
-        int count = VolumePlans.extents(row.name(), c.sizeBytes(), row.extentBytes(), row.blockBytes());
+        int count =
+                VolumePlans.extents(row.name(), c.sizeBytes(), row.extentBytes(), row.blockBytes());
         Counters next = tables.cluster().next();
         VolumeRow grown = row.grown(c.sizeBytes(), VolumePlans.ids(next, count - has));
         checkCapacity(tables, grown, has - 1, grown.extentSize(has - 1) - row.extentSize(has - 1));

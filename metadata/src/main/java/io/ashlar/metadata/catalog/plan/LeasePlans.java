@@ -60,8 +60,8 @@ final class LeasePlans {
      * Refuses a coordinator whose version lacks a feature that the volume uses. Without support for
      * snapshots, it would resync mirrors without their snapshots. Without support for publications,
      * it would admit every client. Without support for encryption, it would store plaintext.
-     * Without support for a minimum number of copies, it would acknowledge writes on fewer.
-     * Without support for NVMe, it would not fence a host's abandoned paths.
+     * Without support for a minimum number of copies, it would acknowledge writes on fewer. Without
+     * support for NVMe, it would not fence a host's abandoned paths.
      */
     private static void checkAbilities(
             TablesView tables, LeaderView leader, VolumeRow volume, ServerId server) {

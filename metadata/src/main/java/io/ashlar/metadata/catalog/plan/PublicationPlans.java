@@ -113,7 +113,8 @@ final class PublicationPlans {
         }
         if (!snapshot.taken()) {
             throw new Refusal(
-                    ErrorCode.CONFLICT, target.label() + " is not taken yet: try again in a moment");
+                    ErrorCode.CONFLICT,
+                    target.label() + " is not taken yet: try again in a moment");
         }
     }
 

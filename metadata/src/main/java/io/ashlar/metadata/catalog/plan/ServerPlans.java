@@ -71,7 +71,7 @@ final class ServerPlans {
                         c.nonce(),
                         known.filter(ServerRow::draining).isPresent(),
                         known.flatMap(ServerRow::maintenance),
-known.flatMap(ServerRow::nvme));
+                        known.flatMap(ServerRow::nvme));
         List<DeviceRow> devices = devices(tables, c);
         if (known.equals(Optional.of(row)) && devicesUnchanged(tables, devices)) {
             return new Answered(new Answer.Registered(cluster));

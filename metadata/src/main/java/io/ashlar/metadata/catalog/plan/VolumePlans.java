@@ -181,7 +181,7 @@ final class VolumePlans {
                                 c.policy(),
                                 Lease.NEVER)
                         .withOrigin(origin)
-.withBlockBytes(c.blockBytes());
+                        .withBlockBytes(c.blockBytes());
         NewExtents placed = NewExtents.from(0, row, next, Placement.over(tables, leader));
         return new Event.VolumeCreated(
                 c.request(), next, row, placed.extents(), placed.locations());
