@@ -27,6 +27,7 @@ import io.ashlar.ops.csi.message.Volume;
 import io.ashlar.ops.csi.message.Volume.Topology;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -112,7 +113,10 @@ final class Node {
         return locks.run(
                 volume,
                 () -> {
-                    Path device = attached(row, export, readOnly);
+                    if (disks.isLost(volume) && MountTable.read().at(staging).isPresent()) {
+                        FileSystems.unmountLazily(staging);
+                    }
+                    Path device = attached(row, export, request.published(), readOnly);
                     if (capability.mount().isPresent()) {
                         mount(device, staging, capability, readOnly);
                     }
@@ -120,14 +124,15 @@ final class Node {
                 });
     }
 
-    private Path attached(VolumeRow row, String export, boolean readOnly) {
+    private Path attached(
+            VolumeRow row, String export, Map<String, String> context, boolean readOnly) {
         String volume = row.name();
         Optional<Disk> disk = disks.find(volume);
         if (disk.filter(has -> has.isOf(row) && has.export().equals(export)).isPresent()) {
             return disk.get().device();
         }
         disk.ifPresent(old -> detachRevoked(volume, old));
-        return disks.attach(volume, export, readOnly);
+        return disks.attach(volume, context, readOnly);
     }
 
     /** Detaches the device of a revoked publication. Its writes no longer reach the volume. */
@@ -347,6 +352,14 @@ final class Node {
     private Usages stats(Stats request) {
         String volume = Requests.required(request.volume(), "volume_id");
         Path path = Path.of(Requests.required(request.path(), "volume_path"));
+        if (disks.isLost(volume)) {
+            return new Usages(
+                    Usage.ofSize(0),
+                    Optional.of(
+                            new Volume.Condition(
+                                    true,
+                                    "the volume's device is gone; this node was probably fenced")));
+        }
         Disk disk = at(volume, path);
         return new Usages(
                 Usage.of(path, disk.device()),
