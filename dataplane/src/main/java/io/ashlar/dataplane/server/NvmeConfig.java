@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.server;
 
 import io.ashlar.common.config.HostPort;
+import io.ashlar.dataplane.nvme.auth.HostSecrets;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -12,8 +13,9 @@ import java.util.Optional;
  * @param advertised the address to which hosts connect, if it differs from the listen address
  * @param discoveryPort a second port on the listen address, for hosts that expect discovery on a
  *     port of its own; 0 for none
+ * @param secrets decides which hosts must authenticate
  */
-public record NvmeConfig(HostPort listen, Optional<HostPort> advertised, int discoveryPort) {
+public record NvmeConfig(HostPort listen, Optional<HostPort> advertised, int discoveryPort, HostSecrets secrets) {
 
     /** The port that is registered for NVMe over TCP. */
     public static final int PORT = 4420;
@@ -30,6 +32,11 @@ public record NvmeConfig(HostPort listen, Optional<HostPort> advertised, int dis
         if (advertised.filter(address -> address.port() == 0).isPresent()) {
             throw new IllegalArgumentException("the advertised NVMe port must not be 0");
         }
+    }
+
+    /** Configures a listener on which no host has to authenticate. */
+    public NvmeConfig(HostPort listen, Optional<HostPort> advertised, int discoveryPort) {
+        this(listen, advertised, discoveryPort, HostSecrets.NONE);
     }
 
     /** Configures a listener that advertises its listen address. */

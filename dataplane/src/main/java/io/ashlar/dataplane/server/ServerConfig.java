@@ -2,12 +2,14 @@ package io.ashlar.dataplane.server;
 
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.HostPort;
+import io.ashlar.common.config.Reloadable;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.message.Timing;
 import io.ashlar.dataplane.store.log.LogOptions;
 import io.ashlar.metadata.model.DeviceClass;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -205,6 +207,15 @@ public record ServerConfig(
 
         /** Advertises the listen addresses. */
         public static final Advertised NOTHING = new Advertised(Optional.empty(), Optional.empty());
+    }
+
+    /** Returns the files that can be reloaded while the server runs. */
+    public List<Reloadable> reloadables() {
+        List<Reloadable> all = new ArrayList<>(security.reloadables());
+        if (nvme.isPresent() && nvme.get().secrets() instanceof Reloadable file) {
+            all.add(file);
+        }
+        return all;
     }
 
     /** Returns a copy with this NVMe listener, or without one. */

@@ -27,7 +27,6 @@ import io.ashlar.dataplane.net.PeerTarget;
 import io.ashlar.dataplane.net.wire.Identity;
 import io.ashlar.dataplane.nvme.NvmeServer;
 import io.ashlar.dataplane.nvme.SubsystemDirectory;
-import io.ashlar.dataplane.nvme.auth.HostSecrets;
 import io.ashlar.dataplane.shard.Devices;
 import io.ashlar.dataplane.shard.Placements;
 import io.ashlar.dataplane.shard.Shard;
@@ -456,7 +455,7 @@ public final class StorageServer implements AutoCloseable {
     private HostPort startNvme(
             NvmeConfig nvme, EventLoopGroup loops, ClientResources clients, Metrics metrics) {
         NvmeServer target =
-                closing(new NvmeServer(loops, subsystems, HostSecrets.NONE, clients, metrics));
+                closing(new NvmeServer(loops, subsystems, nvme.secrets(), clients, metrics));
         target.start(nvme.listeners());
         return nvme.advertisedAt(target.addresses().getFirst().getPort(), peerAddress);
     }

@@ -1,7 +1,10 @@
 package io.ashlar.ops.cli;
 
 import io.ashlar.common.config.HostPort;
+import io.ashlar.dataplane.nvme.auth.HostSecrets;
+import io.ashlar.dataplane.nvme.auth.SecretsFile;
 import io.ashlar.dataplane.server.NvmeConfig;
+import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
@@ -28,16 +31,32 @@ final class NvmeOptions {
                     "A second port for NVMe discovery; 0 disables it (default: 8009 if the port of --nvme is 4420, otherwise none).")
     private Optional<Integer> discoveryPort = Optional.empty();
 
+    @Option(
+            names = "--nvme-secrets",
+            paramLabel = "FILE",
+            description =
+                    "A file of DH-HMAC-CHAP secrets, one 'HOST-NQN SECRET [CONTROLLER-SECRET]' per line. These hosts must authenticate.")
+    private Optional<Path> secrets = Optional.empty();
+
+    @Option(
+            names = "--nvme-require-auth",
+            paramLabel = "true|false", // for an options file
+            description = "Refuses NVMe hosts that have no line in --nvme-secrets.")
+    private boolean requireAuthentication;
+
     /**
      * Returns the listener's configuration, if one is wanted.
      *
      * @throws IllegalArgumentException if an option is malformed, or is given without --nvme
      */
     Optional<NvmeConfig> config() {
+        if (requireAuthentication && secrets.isEmpty()) {
+            throw new IllegalArgumentException("--nvme-require-auth needs --nvme-secrets FILE");
+        }
         if (listen.isEmpty()) {
-            if (advertised.isPresent() || discoveryPort.isPresent()) {
+            if (advertised.isPresent() || discoveryPort.isPresent() || secrets.isPresent()) {
                 throw new IllegalArgumentException(
-                        "--advertise-nvme and --nvme-discovery-port need --nvme");
+                        "--advertise-nvme, --nvme-discovery-port and --nvme-secrets need --nvme");
             }
             return Optional.empty();
         }
@@ -46,7 +65,8 @@ final class NvmeOptions {
                 new NvmeConfig(
                         address,
                         advertised.map(text -> address(text, address.port())),
-                        discoveryPort.orElse(NvmeConfig.defaultDiscoveryPort(address))));
+                        discoveryPort.orElse(NvmeConfig.defaultDiscoveryPort(address)),
+                        secrets.<HostSecrets>map(file -> SecretsFile.open(file, requireAuthentication)).orElse(HostSecrets.NONE)));
     }
 
     /** An IPv6 address needs brackets only if a port follows. */

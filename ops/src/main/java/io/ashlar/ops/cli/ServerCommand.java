@@ -245,7 +245,7 @@ final class ServerCommand implements Runnable {
     public void run() {
         Preloading.awaitLog();
         ServerConfig config = config();
-        HangupSignal.reads(config.security().reloadables());
+        HangupSignal.reads(config.reloadables());
         Scraped endpoint = new Scraped(metrics);
         ServerProcess process =
                 endpoint.start(

@@ -3,6 +3,7 @@ package io.ashlar.dataplane.nvme.auth;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.ashlar.dataplane.nvme.HostPdus;
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
@@ -20,7 +21,7 @@ import javax.crypto.spec.SecretKeySpec;
 /** The host's side of DH-HMAC-CHAP. It shares only the primes with the code under test. */
 final class ChapHost {
 
-    static final String NQN = "nqn.2026-01.com.example:host";
+    static final String NQN = HostPdus.HOST;
     static final int TRANSACTION = 0xBEEF;
 
     private static final List<String> BITS = List.of("", "256", "384", "512");

@@ -1,0 +1,127 @@
+package io.ashlar.dataplane.nvme.auth;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.dataplane.Await;
+import io.ashlar.dataplane.nvme.HostPdus;
+import io.ashlar.dataplane.nvme.NvmeTestServer;
+import io.ashlar.dataplane.nvme.RawQueue;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Authenticates the queues of a controller over TCP. */
+class AuthenticatedQueueTest {
+
+    private static final String SECRET = ChapHost.secret(1, 32, 1);
+    private static final String CONTROLLER_SECRET = ChapHost.secret(1, 32, 2);
+    private static final int AUTHENTICATION_REQUIRED = 0x4191;
+    private static final int ANY_CONTROLLER = 0xffff;
+
+    private final NvmeTestServer server;
+    private final String subsystem;
+    private final ChapHost host;
+    private final ChapHost stranger;
+
+    AuthenticatedQueueTest(@TempDir Path folder) throws IOException {
+        Path file = Files.createTempFile(folder, "secrets", ""); // readable only by its owner
+        Files.writeString(file, String.join(" ", ChapHost.NQN, SECRET, CONTROLLER_SECRET));
+        server = new NvmeTestServer(SecretsFile.open(file, false));
+        subsystem = server.add(1 << 20).nqn().toString();
+        host = new ChapHost(subsystem, SECRET, CONTROLLER_SECRET);
+        stranger = new ChapHost(subsystem, CONTROLLER_SECRET, "");
+    }
+
+    @AfterEach
+    void stop() {
+        server.close();
+    }
+
+    /** Connects a queue, which must be told to authenticate, and returns the controller's id. */
+    private int connect(RawQueue queue, int queueId, int controller) throws IOException {
+        RawQueue.Response response =
+                queue.call(
+                        HostPdus.connect(queueId, 32, 0),
+                        HostPdus.connectData(subsystem, ChapHost.NQN, controller));
+        assertEquals(0, response.status());
+        assertEquals(2, response.result() >> 16);
+        return (int) response.result() & 0xffff;
+    }
+
+    private static ByteBuffer command(int type, int bytes) {
+        return HostPdus.fabrics(type, bytes).putInt(40, 0xe9_01_01_00).putInt(44, bytes);
+    }
+
+    private static void send(RawQueue queue, byte[] message) throws IOException {
+        assertEquals(0, queue.call(command(5, message.length), message).status());
+    }
+
+    private static byte[] receive(RawQueue queue) throws IOException {
+        return queue.call(command(6, 4096)).data().array();
+    }
+
+    /** Returns the controller's verdict. */
+    private static byte[] prove(ChapHost who, RawQueue queue) throws IOException {
+        send(queue, ChapHost.negotiate());
+        send(queue, who.reply(receive(queue)));
+        return receive(queue);
+    }
+
+    private void authenticate(RawQueue queue) throws IOException {
+        assertTrue(host.accepts(prove(host, queue)));
+        send(queue, ChapHost.success());
+    }
+
+    private void assertRefusesTheStranger(RawQueue queue) throws IOException {
+        assertEquals((byte) 0xF1, prove(stranger, queue)[1]);
+        queue.assertClosed();
+    }
+
+    private static int enable(RawQueue admin) throws IOException {
+        return admin.call(HostPdus.fabrics(0, 0).putInt(44, 0x14).putInt(48, 0x46_0001)).status();
+    }
+
+    private static int read(RawQueue io) throws IOException {
+        return io.call(HostPdus.io(HostPdus.READ, 1, 0, 1)).status();
+    }
+
+    @Test
+    void eachQueueServesOnlyAfterItsOwnAuthentication() throws IOException {
+        try (RawQueue admin = new RawQueue(server.address(), true);
+                RawQueue intruder = new RawQueue(server.address(), false);
+                RawQueue io = new RawQueue(server.address(), true)) {
+            int controller = connect(admin, 0, ANY_CONTROLLER);
+            assertEquals(AUTHENTICATION_REQUIRED, enable(admin));
+            authenticate(admin);
+            assertEquals(0, enable(admin));
+            ByteBuffer status = HostPdus.fabrics(4, 0).putInt(44, 0x1c);
+            Await.until(() -> (admin.call(status).result() & 1) != 0);
+
+            connect(intruder, 1, controller);
+            assertEquals(AUTHENTICATION_REQUIRED, read(intruder));
+            assertRefusesTheStranger(intruder);
+
+            connect(io, 1, controller);
+            authenticate(io);
+            assertEquals(0, read(io));
+
+            authenticate(admin);
+            authenticate(io);
+            assertEquals(0, read(io));
+            assertRefusesTheStranger(admin);
+        }
+    }
+
+    @Test
+    void aWrongSecretEndsTheConnectionAfterTheFailureMessage() throws IOException {
+        try (RawQueue admin = new RawQueue(server.address(), false)) {
+            connect(admin, 0, ANY_CONTROLLER);
+            assertRefusesTheStranger(admin);
+        }
+    }
+}
