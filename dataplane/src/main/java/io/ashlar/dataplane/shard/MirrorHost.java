@@ -67,12 +67,13 @@ public final class MirrorHost {
 
     /** Adds a mirror that was found on a device. */
     public void recovered(DeviceStore device, StoredMirror stored) {
-        mirrors.put(
-                stored.id(),
-                new Hosted(
-                        Mirror.recovered(stored, local.timing(), new Port(device, stored.id())),
-                        device,
-                        devices.activity().reporter()));
+        host(Mirror.recovered(stored, local.timing(), new Port(device, stored.id())), device);
+    }
+
+    private Hosted host(Mirror mirror, DeviceStore device) {
+        Hosted hosted = new Hosted(mirror, device, devices.activity().reporter());
+        mirrors.put(mirror.id(), hosted);
+        return hosted;
     }
 
     /** Returns the mirrors that exist on this shard. */
@@ -164,13 +165,7 @@ public final class MirrorHost {
             return null;
         }
         Port port = new Port(device.get(), message.mirror());
-        Hosted hosted =
-                new Hosted(
-                        Mirror.absent(message.mirror(), local.timing(), port),
-                        device.get(),
-                        devices.activity().reporter());
-        mirrors.put(message.mirror(), hosted);
-        return hosted;
+        return host(Mirror.absent(message.mirror(), local.timing(), port), device.get());
     }
 
     private long number(ReplyPath path) {

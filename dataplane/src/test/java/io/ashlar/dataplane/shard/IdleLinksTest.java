@@ -6,7 +6,6 @@ import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.dataplane.lease.ControlPlane;
 import io.ashlar.dataplane.lease.CopyShare;
 import io.ashlar.dataplane.lease.Local;
 import io.ashlar.dataplane.loop.Transport;
@@ -17,7 +16,6 @@ import io.ashlar.dataplane.net.LinkHandler;
 import io.ashlar.dataplane.net.PeerTarget;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
@@ -26,10 +24,8 @@ import io.netty.channel.EventLoopGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -37,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Checks when a shard closes its link to another server. */
 @Timeout(60)
-final class IdleLinksTest implements ControlPlane {
+final class IdleLinksTest {
     private static final ServerId OTHER = OneMirrorVolume.OTHER;
 
     private final List<LinkHandler<ToPeer, FromPeer>> dials = new ArrayList<>();
@@ -56,7 +52,7 @@ final class IdleLinksTest implements ControlPlane {
                             MasterKeys.NONE),
                     new Devices(List.of()),
                     this::dial,
-                    this,
+                    new GrantsLeases(),
                     (_, _) -> {});
 
     private AutoCloseable dial(
@@ -127,22 +123,10 @@ final class IdleLinksTest implements ControlPlane {
         return OneMirrorVolume.view(1, new VolumePolicy(1, 1), ServerState.ALIVE);
     }
 
-    @Override
-    public void submit(Command command, Consumer<Answer> answer) {}
-
-    @Override
-    public void advance(Command.AdvanceSnapshot step, Consumer<Answer> answer) {}
-
-    @Override
-    public void propose(
-            Command.MemberChange change,
-            BiConsumer<Command.MemberChange, Answer.MemberResult> answer) {}
-
-    @Override
-    public void acquire(VolumeId volume, Consumer<Answer> answer) {
-        answer.accept(new Answer.LeaseGranted(1, view()));
+    private static final class GrantsLeases extends SilentControlPlane {
+        @Override
+        public void acquire(VolumeId volume, Consumer<Answer> answer) {
+            answer.accept(new Answer.LeaseGranted(1, view()));
+        }
     }
-
-    @Override
-    public void read(VolumeId volume, Consumer<Optional<Optional<VolumeView>>> view) {}
 }

@@ -16,7 +16,6 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.Position;
-import io.ashlar.dataplane.lease.ControlPlane;
 import io.ashlar.dataplane.lease.CopyShare;
 import io.ashlar.dataplane.lease.Local;
 import io.ashlar.dataplane.loop.Transport;
@@ -29,22 +28,16 @@ import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.dataplane.store.log.DeviceFormat;
 import io.ashlar.dataplane.store.log.LogStore;
 import io.ashlar.dataplane.volume.VolumeActivity;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.model.VolumeView;
 import io.netty.channel.EventLoopGroup;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks which requests to a mirror make its volume count as busy on the mirror's server. */
-final class MirrorActivityTest implements ControlPlane {
+final class MirrorActivityTest {
 
     private static final ClusterId CLUSTER = new ClusterId(new UUID(1, 2));
     private static final MirrorId MIRROR = new MirrorId(4);
@@ -98,7 +91,7 @@ final class MirrorActivityTest implements ControlPlane {
                             local,
                             devices,
                             (_, _, _, _) -> () -> {},
-                            this,
+                            new SilentControlPlane(),
                             (_, _) -> {});
             StoredMirror stored =
                     new StoredMirror(
@@ -117,23 +110,4 @@ final class MirrorActivityTest implements ControlPlane {
             loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
         }
     }
-
-    // ---- ControlPlane: a shard without volumes asks for nothing ----
-
-    @Override
-    public void submit(Command command, Consumer<Answer> answer) {}
-
-    @Override
-    public void advance(Command.AdvanceSnapshot step, Consumer<Answer> answer) {}
-
-    @Override
-    public void propose(
-            Command.MemberChange change,
-            BiConsumer<Command.MemberChange, Answer.MemberResult> answer) {}
-
-    @Override
-    public void acquire(VolumeId volume, Consumer<Answer> answer) {}
-
-    @Override
-    public void read(VolumeId volume, Consumer<Optional<Optional<VolumeView>>> view) {}
 }

@@ -5,29 +5,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.common.id.VolumeId;
-import io.ashlar.dataplane.lease.ControlPlane;
 import io.ashlar.dataplane.lease.CopyShare;
 import io.ashlar.dataplane.lease.Local;
 import io.ashlar.dataplane.loop.Transport;
 import io.ashlar.dataplane.message.Timing;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.model.VolumeView;
 import io.netty.channel.EventLoopGroup;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Checks a shard whose event loop stalls. */
 @Timeout(60)
-final class PausedShardTest implements ControlPlane {
+final class PausedShardTest {
 
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
@@ -48,7 +40,7 @@ final class PausedShardTest implements ControlPlane {
                                 MasterKeys.NONE),
                         new Devices(List.of()),
                         (server, index, loop, handler) -> () -> {},
-                        this,
+                        new SilentControlPlane(),
                         (_, _) -> {});
         try {
             shard.start();
@@ -72,23 +64,4 @@ final class PausedShardTest implements ControlPlane {
     private static long ticks(Shard shard) {
         return shard.delay().delay().count();
     }
-
-    // ---- ControlPlane: a shard without volumes asks for nothing ----
-
-    @Override
-    public void submit(Command command, Consumer<Answer> answer) {}
-
-    @Override
-    public void advance(Command.AdvanceSnapshot step, Consumer<Answer> answer) {}
-
-    @Override
-    public void propose(
-            Command.MemberChange change,
-            BiConsumer<Command.MemberChange, Answer.MemberResult> answer) {}
-
-    @Override
-    public void acquire(VolumeId volume, Consumer<Answer> answer) {}
-
-    @Override
-    public void read(VolumeId volume, Consumer<Optional<Optional<VolumeView>>> view) {}
 }

@@ -70,16 +70,19 @@ public final class SnapshotCreation {
             } catch (AbortedException e) {
                 // The metadata group has cancelled all snapshots of this attempt.
                 if (names.size() == 1 || attempt == GROUP_ATTEMPTS || !pause(RETRY_INTERVAL)) {
-                    throw new StorageException(
-                            ErrorCode.UNAVAILABLE,
-                            e.getMessage() + "; " + rollBack(names, planned),
-                            e);
+                    throw rolledBack(ErrorCode.UNAVAILABLE, e, names, planned);
                 }
             } catch (StorageException e) {
-                throw new StorageException(
-                        e.code(), e.getMessage() + "; " + rollBack(names, planned), e);
+                throw rolledBack(e.code(), e, names, planned);
             }
         }
+    }
+
+    /** Rolls an attempt back, and returns its failure with the outcome of that. */
+    private StorageException rolledBack(
+            ErrorCode code, Exception cause, List<SnapshotName> names, List<SnapshotRow> planned) {
+        return new StorageException(
+                code, cause.getMessage() + "; " + rollBack(names, planned), cause);
     }
 
     private List<SnapshotRow> plan(List<SnapshotName> names) {
