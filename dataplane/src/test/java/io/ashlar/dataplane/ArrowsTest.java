@@ -110,7 +110,12 @@ final class ArrowsTest {
 
     @ArchTest
     static final ArchRule NVME_AND_THE_SHARED_PARTS_DO_NOT_DEPEND_ON_NBD =
-            noClasses().that().resideInAnyPackage(ROOT + "front..", ROOT + "nvme..").should().dependOnClassesThat().resideInAPackage(ROOT + "nbd..");
+            noClasses()
+                    .that()
+                    .resideInAnyPackage(ROOT + "front..", ROOT + "nvme..")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage(ROOT + "nbd..");
 
     @ArchTest
     static final ArchRule THE_PROTOCOLS_KNOW_NO_CONNECTION =
@@ -121,8 +126,8 @@ final class ArrowsTest {
                     .dependOnClassesThat()
                     .resideInAnyPackage(
                             ROOT + "nbd",
- ROOT + "nvme",
- ROOT + "front..",
+                            ROOT + "nvme",
+                            ROOT + "front..",
                             ROOT + "loop..",
                             "io.netty.channel..",
                             "io.netty.handler..",
@@ -136,7 +141,12 @@ final class ArrowsTest {
                     .should()
                     .dependOnClassesThat()
                     .resideInAnyPackage(
-                            "io.netty..", ROOT + "net..", ROOT + "front..", ROOT + "nbd..", ROOT + "nvme..", ROOT + "shard..");
+                            "io.netty..",
+                            ROOT + "net..",
+                            ROOT + "front..",
+                            ROOT + "nbd..",
+                            ROOT + "nvme..",
+                            ROOT + "shard..");
 
     @ArchTest
     static final ArchRule FILES_ARE_FOR_THE_LOG =

@@ -24,13 +24,14 @@ public final class LoopChange {
 
     private static void register(
             Channel channel, EventLoop loop, Runnable arrived, Runnable failed) {
-        loop.register(channel).addListener(moved -> {
-            if (moved.isSuccess()) {
-                arrived.run();
-            } else {
-                loop.execute(failed);
-                var _ = channel.close();
-            }
-        });
+        loop.register(channel)
+                .addListener(moved -> {
+                    if (moved.isSuccess()) {
+                        arrived.run();
+                    } else {
+                        loop.execute(failed);
+                        var _ = channel.close();
+                    }
+                });
     }
 }

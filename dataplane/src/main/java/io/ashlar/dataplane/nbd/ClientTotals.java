@@ -18,6 +18,9 @@ public record ClientTotals(
                 clients.flush().count(),
                 clients.readBytes(),
                 clients.writeBytes(),
-                clients.read().seconds() + clients.write().seconds() + clients.flush().seconds() + clients.zero().seconds());
+                clients.read().seconds()
+                        + clients.write().seconds()
+                        + clients.flush().seconds()
+                        + clients.zero().seconds());
     }
 }

@@ -78,7 +78,8 @@ public record NbdLimits(
 
     /** Returns the limits on requests in flight, which apply to all front ends of a server. */
     public InFlightLimits inFlight() {
-        return new InFlightLimits(requests, connectionBytes, serverBytes, ownBytes, spareBytes, stallTime);
+        return new InFlightLimits(
+                requests, connectionBytes, serverBytes, ownBytes, spareBytes, stallTime);
     }
 
     /** Returns the limits for this process's heap size. */

@@ -43,11 +43,20 @@ public final class NbdServer implements AutoCloseable {
             Optional<SslContext> tls,
             NbdLimits limits,
             Metrics metrics) {
-        this(loops, directory, rules, tls, limits, metrics,
-                new ClientResources(limits.inFlight(), VolumeLoads.standard(new VolumeActivity()), metrics));
+        this(
+                loops,
+                directory,
+                rules,
+                tls,
+                limits,
+                metrics,
+                new ClientResources(
+                        limits.inFlight(), VolumeLoads.standard(new VolumeActivity()), metrics));
     }
 
-    /** Creates a server that does not listen yet, and shares its resources with other front ends. */
+    /**
+     * Creates a server that does not listen yet, and shares its resources with other front ends.
+     */
     public NbdServer(
             EventLoopGroup loops,
             VolumeDirectory directory,
@@ -96,7 +105,8 @@ public final class NbdServer implements AutoCloseable {
      * clients reconnect and learn its current size.
      */
     public void reconnect(VolumeId volume) {
-        sockets.broadcast(new DisconnectRequest("the client must reconnect", one -> one.serves(volume)));
+        sockets.broadcast(
+                new DisconnectRequest("the client must reconnect", one -> one.serves(volume)));
     }
 
     /** Stops accepting, waits up to 5 s for requests in flight, and closes all connections. */
@@ -108,7 +118,9 @@ public final class NbdServer implements AutoCloseable {
     /** Returns the cumulative client I/O through all front ends of this server, by volume name. */
     public Map<String, ClientTotals> totals() {
         Map<String, ClientTotals> totals = new HashMap<>();
-        service.resources().readings().forEach((volume, one) -> totals.put(volume, ClientTotals.of(one)));
+        service.resources()
+                .readings()
+                .forEach((volume, one) -> totals.put(volume, ClientTotals.of(one)));
         return totals;
     }
 }

@@ -32,8 +32,16 @@ record ServerContext(
             Metrics metrics,
             ClientResources resources) {
         ConnectionMetrics connections = ConnectionMetrics.of(metrics.registry(), "nbd");
-        return new ServerContext(directory, rules, tls, limits, new NbdMetrics(metrics), connections,
-                new HandshakeGate(limits.handshakes(), connections), resources, new ConcurrentHashMap<>());
+        return new ServerContext(
+                directory,
+                rules,
+                tls,
+                limits,
+                new NbdMetrics(metrics),
+                connections,
+                new HandshakeGate(limits.handshakes(), connections),
+                resources,
+                new ConcurrentHashMap<>());
     }
 
     /** Returns the object that detects when an event loop was paused. Use it on that loop only. */

@@ -307,7 +307,9 @@ final class Transmission implements BytePool.Holder {
 
     /** Whether a request is a write, or would be deferred until earlier writes complete. */
     private boolean waitsForWrites(RequestHeader request) {
-        return request.is(Command.WRITE) || !deferred.isEmpty() || !share.admits(dataBytes(request));
+        return request.is(Command.WRITE)
+                || !deferred.isEmpty()
+                || !share.admits(dataBytes(request));
     }
 
     private void execute(RequestHeader read, byte[] payload) {

@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
  * Connects a {@link Transmission} to its channel, and detects clients that have disconnected. Runs
  * on the volume's loop.
  */
-final class TransmissionHandler extends ChannelInboundHandlerAdapter implements ClientConnection, ConnectionFlow.Requests {
+final class TransmissionHandler extends ChannelInboundHandlerAdapter
+        implements ClientConnection, ConnectionFlow.Requests {
 
     private static final Logger LOG = LoggerFactory.getLogger(TransmissionHandler.class);
 
@@ -75,10 +76,21 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
         this.probe = new CloseProbe(volume.loop(), socket, this::beginReply, this::probed);
         this.checkInterval = ClientSocket.interval(limits.silence());
         this.wakefulness = service.wakefulness(volume.loop());
-        this.flow = new ConnectionFlow(channel, volume.info().name(), client.address(), service.resources(), this);
+        this.flow =
+                new ConnectionFlow(
+                        channel, volume.info().name(), client.address(), service.resources(), this);
         this.window = flow.window();
         this.transmission =
-                new Transmission(session, volume, input, window, flow.share(), flow.outbox(), this, service.metrics(), flow.metrics());
+                new Transmission(
+                        session,
+                        volume,
+                        input,
+                        window,
+                        flow.share(),
+                        flow.outbox(),
+                        this,
+                        service.metrics(),
+                        flow.metrics());
     }
 
     boolean serves(VolumeId id) {

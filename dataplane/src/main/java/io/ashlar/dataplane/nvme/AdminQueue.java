@@ -57,7 +57,9 @@ final class AdminQueue implements HostConnection.Phase {
         Duration timeout = commands.keepAlive();
         active = timeout.isZero();
         Duration interval =
-                timeout.isZero() ? UNSET_INTERVAL : Collections.max(List.of(timeout, MIN_KEEP_ALIVE));
+                timeout.isZero()
+                        ? UNSET_INTERVAL
+                        : Collections.max(List.of(timeout, MIN_KEEP_ALIVE));
         keepAlive.start(connection.channel().eventLoop(), interval, this::check);
     }
 

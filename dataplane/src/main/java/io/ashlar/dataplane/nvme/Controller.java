@@ -90,7 +90,13 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
             return;
         }
         IoQueue queue =
-                new IoQueue(connection, path, namespace, context, adminQueue::markActive, this::ioClosed);
+                new IoQueue(
+                        connection,
+                        path,
+                        namespace,
+                        context,
+                        adminQueue::markActive,
+                        this::ioClosed);
         io = Optional.of(queue);
         connection.enter(queue);
     }
@@ -138,7 +144,10 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
         if (sizeBytes > namespace.sizeBytes()) {
             namespace =
                     new NamespaceInfo(
-                            namespace.subsystem(), sizeBytes, namespace.blockBytes(), namespace.readOnly());
+                            namespace.subsystem(),
+                            sizeBytes,
+                            namespace.blockBytes(),
+                            namespace.readOnly());
             logs.namespaceChanged();
         }
         if (state == AnaState.INACCESSIBLE) {

@@ -166,7 +166,10 @@ final class HostConnection extends ChannelInboundHandlerAdapter {
             channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
             Future<?> timeout =
                     channel.eventLoop()
-                            .schedule(this::closeChannel, CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+                            .schedule(
+                                    this::closeChannel,
+                                    CLOSE_TIMEOUT.toNanos(),
+                                    TimeUnit.NANOSECONDS);
             channel.closeFuture().addListener(_ -> timeout.cancel(false));
         }
     }
@@ -250,7 +253,10 @@ final class HostConnection extends ChannelInboundHandlerAdapter {
         if (cause instanceof IOException) {
             LOG.debug("the NVMe connection from {} broke: {}", address, cause.getMessage());
         } else {
-            LOG.error("the NVMe connection from {} is closed after an unexpected failure", address, cause);
+            LOG.error(
+                    "the NVMe connection from {} is closed after an unexpected failure",
+                    address,
+                    cause);
         }
         end();
         closeChannel();

@@ -46,7 +46,9 @@ final class IoCommand {
 
     /** Returns the most memory that the command can hold. */
     long cost() {
-        return request instanceof IoRequest.Deallocate deallocate ? deallocate.dataBytes() : dataBytes();
+        return request instanceof IoRequest.Deallocate deallocate
+                ? deallocate.dataBytes()
+                : dataBytes();
     }
 
     /** Returns the length of a read or write, and otherwise 0. */
@@ -54,7 +56,11 @@ final class IoCommand {
         return switch (request) {
             case IoRequest.Read read -> read.range().length();
             case IoRequest.Write write -> write.range().length();
-            case IoRequest.Zero _, IoRequest.Deallocate _, IoRequest.Flush _, IoRequest.Answered _ -> 0;
+            case IoRequest.Zero _,
+                    IoRequest.Deallocate _,
+                    IoRequest.Flush _,
+                    IoRequest.Answered _ ->
+                    0;
         };
     }
 
@@ -86,7 +92,8 @@ final class IoCommand {
     }
 
     /** Executes the command. {@code done} runs at most once. */
-    void submit(AttachedVolume volume, IoCommands parser, long nowNanos, Consumer<Completion> done) {
+    void submit(
+            AttachedVolume volume, IoCommands parser, long nowNanos, Consumer<Completion> done) {
         startNanos = nowNanos;
         List<IoRequest.Range> ranges = ranges(parser);
         if (fit(ranges, volume)) {
@@ -152,7 +159,11 @@ final class IoCommand {
             return;
         }
         IoRequest.Range range = ranges.next();
-        volume.trim(range.offset(), range.length(), false, reply(_ -> trim(volume, ranges, done), done));
+        volume.trim(
+                range.offset(),
+                range.length(),
+                false,
+                reply(_ -> trim(volume, ranges, done), done));
     }
 
     private Reply<Done> success(Consumer<Completion> done) {
@@ -161,6 +172,7 @@ final class IoCommand {
 
     private <T> Reply<T> reply(Consumer<T> next, Consumer<Completion> done) {
         boolean read = request instanceof IoRequest.Read;
-        return Reply.of(next, (code, _) -> done.accept(Completion.of(Status.ofFailedIo(code, read))));
+        return Reply.of(
+                next, (code, _) -> done.accept(Completion.of(Status.ofFailedIo(code, read))));
     }
 }

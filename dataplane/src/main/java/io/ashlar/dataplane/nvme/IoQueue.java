@@ -80,7 +80,11 @@ final class IoQueue implements HostConnection.Phase, ConnectionFlow.Requests, By
         this.onClose = onClose;
         this.flow =
                 new ConnectionFlow(
-                        connection.channel(), path.name(), connection.address(), context.resources(), this);
+                        connection.channel(),
+                        path.name(),
+                        connection.address(),
+                        context.resources(),
+                        this);
         this.window = flow.window();
         this.share = flow.share();
         this.parked = new ParkedCommands(window.pool().budget());
@@ -227,7 +231,8 @@ final class IoQueue implements HostConnection.Phase, ConnectionFlow.Requests, By
         share.ended(command.dataBytes(), command.startNanos(), now);
         if (completion.status() == Status.SUCCESS) {
             long nanos = now - command.startNanos();
-            metrics.requests().done(command.kind(metrics), command.dataBytes(), nanos, flow.metrics());
+            metrics.requests()
+                    .done(command.kind(metrics), command.dataBytes(), nanos, flow.metrics());
         } else if (!completion.status().isPathError()) {
             metrics.requests().failed(flow.metrics());
         }

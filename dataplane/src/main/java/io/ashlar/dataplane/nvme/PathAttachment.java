@@ -127,7 +127,10 @@ final class PathAttachment {
 
     private void attach() {
         context.directory()
-                .attach(subsystem, connect.hostNqn(), LoopReplies.on(loop, this::attached, this::notAttached));
+                .attach(
+                        subsystem,
+                        connect.hostNqn(),
+                        LoopReplies.on(loop, this::attached, this::notAttached));
     }
 
     private void attached(SubsystemDirectory.Namespace namespace) {
@@ -172,7 +175,8 @@ final class PathAttachment {
             volume.onRest(nanos -> listener.ioQueue().ifPresent(queue -> queue.throttleFor(nanos)));
             volume.onWritesWait(() -> listener.ioQueue().ifPresent(IoQueue::writesWait));
             volume.onResend(resend ->
-                    listener.ioQueue().ifPresentOrElse(queue -> queue.whenBudgetAllows(resend), resend));
+                    listener.ioQueue()
+                            .ifPresentOrElse(queue -> queue.whenBudgetAllows(resend), resend));
             volume.onLost(this::lost);
             if (isCurrent()) {
                 volume.arrive(this, Reply.of(_ -> announced(), (_, _) -> lost()));

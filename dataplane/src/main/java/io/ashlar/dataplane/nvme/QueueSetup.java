@@ -129,7 +129,12 @@ final class QueueSetup implements HostConnection.Phase {
                 .discover(
                         connect.hostNqn(),
                         onLoop(
-                                ports -> accept(command, connect, DiscoveryController.ID, () -> controller.start(ports)),
+                                ports ->
+                                        accept(
+                                                command,
+                                                connect,
+                                                DiscoveryController.ID,
+                                                () -> controller.start(ports)),
                                 (_, why) -> busy(command, why)));
     }
 
@@ -149,7 +154,10 @@ final class QueueSetup implements HostConnection.Phase {
     }
 
     private void attached(
-            Command command, Connect connect, SubsystemNqn subsystem, SubsystemDirectory.Namespace namespace) {
+            Command command,
+            Connect connect,
+            SubsystemNqn subsystem,
+            SubsystemDirectory.Namespace namespace) {
         AttachedVolume volume = namespace.volume();
         IntFunction<Controller> create =
                 id -> new Controller(id, connection, connect, subsystem, namespace, context);
@@ -157,7 +165,8 @@ final class QueueSetup implements HostConnection.Phase {
                 volume.loop(),
                 () -> {
                     Optional<Controller> created =
-                            context.controllers().add(connect.subsystemNqn(), namespace.slot(), create);
+                            context.controllers()
+                                    .add(connect.subsystemNqn(), namespace.slot(), create);
                     if (created.isEmpty()) {
                         volume.detach();
                         busy(command, connect.subsystemNqn() + " has too many controllers");
@@ -182,8 +191,8 @@ final class QueueSetup implements HostConnection.Phase {
     }
 
     /**
-     * Connects an I/O queue. If its controller is gone, the refusal allows a retry: the host
-     * would otherwise remove the path for good.
+     * Connects an I/O queue. If its controller is gone, the refusal allows a retry: the host would
+     * otherwise remove the path for good.
      */
     private void join(Command command, Connect connect) {
         Optional<Controller> found =
@@ -240,7 +249,8 @@ final class QueueSetup implements HostConnection.Phase {
                         context.secrets().begin(connect.hostNqn(), connect.subsystemNqn()));
         connection.authenticateWith(authentication);
         connection.queue().connected(connect);
-        connection.complete(command.id(), Connect.accepted(controllerId, !authentication.succeeded()));
+        connection.complete(
+                command.id(), Connect.accepted(controllerId, !authentication.succeeded()));
         connecting = false;
         nextPhase = Optional.of(next);
         leaveIfAuthenticated();
@@ -248,7 +258,8 @@ final class QueueSetup implements HostConnection.Phase {
     }
 
     private void authenticate(Command command) {
-        connection.complete(command.id(), connection.authentication().intercept(command).orElseThrow());
+        connection.complete(
+                command.id(), connection.authentication().intercept(command).orElseThrow());
         leaveIfAuthenticated();
     }
 

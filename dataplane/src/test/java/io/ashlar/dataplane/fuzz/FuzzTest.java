@@ -15,7 +15,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FuzzTest {
 
     @ParameterizedTest
-    @CsvSource({"handshake, 30000, 480", "transmission, 4000, 430", "nvme, 10000, 38", "wire, 10000, 520"})
+    @CsvSource({
+        "handshake, 30000, 480",
+        "transmission, 4000, 430",
+        "nvme, 10000, 38",
+        "wire, 10000, 520"
+    })
     void nothingThatStrangersSendDoesHarm(String name, long most, int places) {
         Fuzzer fuzzer = new Fuzzer(Targets.of(name), Corpus.of(name), 1);
         fuzzer.run(cases -> cases < most);

@@ -47,7 +47,12 @@ final class TestServer implements AutoCloseable {
         server =
                 new NbdServer(
                         loops,
-directory, rules, context, limits, all, new ClientResources(limits.inFlight(), loads, all));
+                        directory,
+                        rules,
+                        context,
+                        limits,
+                        all,
+                        new ClientResources(limits.inFlight(), loads, all));
         server.start(
                 List.of(
                         new NbdListener(

@@ -63,7 +63,9 @@ final class ConnectTest {
             assertEquals(2048, first.identify(0).getLong(0));
             assertEquals(9, first.identify(0).get(130));
             ByteBuffer identifiers = first.identify(3).order(ByteOrder.BIG_ENDIAN);
-            assertEquals(volume.nqn().namespaceUuid(), new UUID(identifiers.getLong(24), identifiers.getLong(32)));
+            assertEquals(
+                    volume.nqn().namespaceUuid(),
+                    new UUID(identifiers.getLong(24), identifiers.getLong(32)));
             assertEquals(1, first.anaState());
         }
     }
@@ -71,10 +73,15 @@ final class ConnectTest {
     @Test
     void refusesForGoodOnlyWhatWillNotChange() throws IOException {
         assertEquals(0x4184, refusal(connect(0, 32, 0), connectData(nqn, "nqn.other", 0xffff)));
-        assertEquals(INVALID_PARAMETERS, refusal(connect(0, 32, 0), connectData(nqn + "7", HOST, 0xffff)));
-        assertEquals(INVALID_PARAMETERS, refusal(connect(0, 32, 0), connectData(nqn, "nqn.a\nb", 0xffff)));
+        assertEquals(
+                INVALID_PARAMETERS,
+                refusal(connect(0, 32, 0), connectData(nqn + "7", HOST, 0xffff)));
+        assertEquals(
+                INVALID_PARAMETERS,
+                refusal(connect(0, 32, 0), connectData(nqn, "nqn.a\nb", 0xffff)));
         assertEquals(INVALID_PARAMETERS, refusal(connect(2, 32, 0), connectData(nqn, HOST, 1)));
-        assertEquals(INVALID_PARAMETERS, refusal(connect(0, 129, 0), connectData(nqn, HOST, 0xffff)));
+        assertEquals(
+                INVALID_PARAMETERS, refusal(connect(0, 129, 0), connectData(nqn, HOST, 0xffff)));
         assertEquals(0x400c, refusal(io(READ, 1, 0, 1), new byte[0]));
 
         assertEquals(BUSY, refusal(connect(1, 32, 0), connectData(nqn, HOST, 1)));
@@ -93,7 +100,9 @@ final class ConnectTest {
 
             assertEquals(BUSY, refusal(connect(1, 32, 0), otherHostId));
             assertEquals(BUSY, refusal(connect(1, 32, 0), connectData(nqn, "nqn.other", id)));
-            assertEquals(BUSY, refusal(connect(1, 32, 0), connectData(nqn, HOST, complete.controllerId)));
+            assertEquals(
+                    BUSY,
+                    refusal(connect(1, 32, 0), connectData(nqn, HOST, complete.controllerId)));
             assertEquals(0, complete.io.call(io(READ, 1, 0, 1)).status());
         }
     }
@@ -121,7 +130,8 @@ final class ConnectTest {
     @Test
     void aSilentHostLosesItsControllerAfterTheKeepAliveTimeout() throws IOException {
         try (RawQueue admin = new RawQueue(server.address(), false)) {
-            assertEquals(0, admin.call(connect(0, 32, 100), connectData(nqn, HOST, 0xffff)).status());
+            assertEquals(
+                    0, admin.call(connect(0, 32, 100), connectData(nqn, HOST, 0xffff)).status());
             admin.assertClosed();
             Await.until(() -> volume.steering().attachments.get() == 0);
         }
@@ -131,7 +141,9 @@ final class ConnectTest {
     void aHostThatNeverConnectsIsEvictedByLaterOnes() throws IOException {
         Duration never = Duration.ofHours(1);
         NvmeLimits oneHandshake = new NvmeLimits(8, 1, never, never, never, never, never);
-        try (NvmeTestServer small = new NvmeTestServer(HostSecrets.NONE, oneHandshake, NbdLimits.standard().inFlight());
+        try (NvmeTestServer small =
+                        new NvmeTestServer(
+                                HostSecrets.NONE, oneHandshake, NbdLimits.standard().inFlight());
                 RawQueue idle = new RawQueue(small.address(), false);
                 RawHost host = new RawHost(small, small.add(1 << 20), false)) {
             idle.assertClosed();

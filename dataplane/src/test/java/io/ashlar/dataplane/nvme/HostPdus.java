@@ -69,11 +69,17 @@ public final class HostPdus {
     }
 
     public static ByteBuffer log(int page, long offset, int length) {
-        return entry(0x02, 0, -1, length).putInt(40, page | (length / 4 - 1) << 16).putLong(48, offset);
+        return entry(0x02, 0, -1, length)
+                .putInt(40, page | (length / 4 - 1) << 16)
+                .putLong(48, offset);
     }
 
     public byte[] initialize() {
-        return buffer(128).put(2, (byte) 128).putInt(4, 128).put(11, (byte) (digests ? 3 : 0)).array();
+        return buffer(128)
+                .put(2, (byte) 128)
+                .putInt(4, 128)
+                .put(11, (byte) (digests ? 3 : 0))
+                .array();
     }
 
     public byte[] capsule(ByteBuffer entry) {

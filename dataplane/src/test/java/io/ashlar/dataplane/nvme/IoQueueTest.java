@@ -44,7 +44,9 @@ final class IoQueueTest {
     /** Returns a target whose clients may hold 1 MiB together, and stall for the given time. */
     private static NvmeTestServer narrow(Duration stallTime) {
         return new NvmeTestServer(
-                HostSecrets.NONE, NvmeTestServer.PATIENT, new InFlightLimits(1024, MIB, MIB, 0, 0, stallTime));
+                HostSecrets.NONE,
+                NvmeTestServer.PATIENT,
+                new InFlightLimits(1024, MIB, MIB, 0, 0, stallTime));
     }
 
     @ParameterizedTest
@@ -57,7 +59,8 @@ final class IoQueueTest {
             host.io.send(io(WRITE, 2, 2048, 2048).put(51, (byte) 0x40));
             int tag = host.io.readyToTransfer(2);
             host.io.send(host.io.pdus.data(2, tag, 0, Arrays.copyOf(large, 4096), false));
-            host.io.send(host.io.pdus.data(2, tag, 4096, Arrays.copyOfRange(large, 4096, MIB), true));
+            host.io.send(
+                    host.io.pdus.data(2, tag, 4096, Arrays.copyOfRange(large, 4096, MIB), true));
             assertEquals(0, host.io.response().status());
             assertEquals(0, host.io.call(entry(FLUSH, 3, 1, 0)).status());
 
@@ -66,14 +69,22 @@ final class IoQueueTest {
             assertEquals(1, volume.steering().fuas.get());
             assertEquals(1, volume.steering().flushes.get());
         }
-        Await.until(() -> volume.steering().attachments.get() == 0 && server.counter("nbd.payload.bytes") == 0);
+        Await.until(() ->
+                volume.steering().attachments.get() == 0
+                        && server.counter("nbd.payload.bytes") == 0);
     }
 
     @Test
     void zeroesAndDeallocatesExactlyTheirRanges() throws IOException {
         byte[] expected = random(8192);
         volume.disk().write(0, expected);
-        byte[] ranges = HostPdus.buffer(4096).putInt(4, 2).putLong(8, 4).putInt(20, 1).putLong(24, 9).array();
+        byte[] ranges =
+                HostPdus.buffer(4096)
+                        .putInt(4, 2)
+                        .putLong(8, 4)
+                        .putInt(20, 1)
+                        .putLong(24, 9)
+                        .array();
         try (RawHost host = new RawHost(server, volume, false)) {
             assertEquals(0, host.io.call(io(WRITE_ZEROES, 1, 1, 1)).status());
             ByteBuffer deallocate = entry(DATASET_MANAGEMENT, 2, 1, 0).putInt(40, 1).putInt(44, 4);
@@ -86,7 +97,13 @@ final class IoQueueTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"NO_SPACE, 0x4081", "LOST_UNFLUSHED, 0x4280", "READ_ONLY, 0x4020", "FENCED, 0x300", "UNAVAILABLE, 0x300"})
+    @CsvSource({
+        "NO_SPACE, 0x4081",
+        "LOST_UNFLUSHED, 0x4280",
+        "READ_ONLY, 0x4020",
+        "FENCED, 0x300",
+        "UNAVAILABLE, 0x300"
+    })
     void onlyPathErrorsMayBeRepeated(ErrorCode code, int status) throws IOException {
         try (RawHost host = new RawHost(server, volume, false)) {
             volume.steering().failure.set(code);
@@ -201,7 +218,8 @@ final class IoQueueTest {
 
             for (int i = 0; i <= 100; i++) {
                 RawQueue.Response response = host.io.response();
-                assertEquals(response.id() <= 65 ? 0 : 0x300, response.status(), "1 MiB and one more");
+                assertEquals(
+                        response.id() <= 65 ? 0 : 0x300, response.status(), "1 MiB and one more");
             }
         }
     }

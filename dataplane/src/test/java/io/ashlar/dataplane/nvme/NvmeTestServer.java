@@ -38,12 +38,14 @@ public final class NvmeTestServer implements SubsystemDirectory, AutoCloseable {
             EventLoop loop,
             List<MemoryVolume> attached) {}
 
-    private static final ClusterId CLUSTER = ClusterId.parse("00000000-0000-4000-8000-000000000001");
+    private static final ClusterId CLUSTER =
+            ClusterId.parse("00000000-0000-4000-8000-000000000001");
     private static final Duration NEVER = Duration.ofHours(1);
     private static final Duration SOON = Duration.ofMillis(1);
 
     /** No timer ends a controller, and polls are frequent. */
-    static final NvmeLimits PATIENT = new NvmeLimits(64, 64, NEVER, NEVER, NEVER, SOON, SOON.multipliedBy(20));
+    static final NvmeLimits PATIENT =
+            new NvmeLimits(64, 64, NEVER, NEVER, NEVER, SOON, SOON.multipliedBy(20));
 
     final Metrics metrics = new Metrics();
 
@@ -73,7 +75,8 @@ public final class NvmeTestServer implements SubsystemDirectory, AutoCloseable {
     public Volume add(long sizeBytes) {
         Volume volume =
                 new Volume(
-                        new SubsystemNqn(CLUSTER, new VolumeId(volumes.size() + 1L), Optional.empty()),
+                        new SubsystemNqn(
+                                CLUSTER, new VolumeId(volumes.size() + 1L), Optional.empty()),
                         new MemoryDisk(sizeBytes),
                         new MemoryVolume.Steering(),
                         loops.next(),
@@ -97,7 +100,8 @@ public final class NvmeTestServer implements SubsystemDirectory, AutoCloseable {
 
     @Override
     public void attach(SubsystemNqn subsystem, String hostNqn, Reply<Namespace> reply) {
-        Optional<Volume> found = volumes.stream().filter(one -> one.nqn().equals(subsystem)).findFirst();
+        Optional<Volume> found =
+                volumes.stream().filter(one -> one.nqn().equals(subsystem)).findFirst();
         Optional<ErrorCode> wanted = failure;
         if (wanted.isPresent()) {
             reply.failed(wanted.get(), "as the test wants it");
@@ -108,7 +112,11 @@ public final class NvmeTestServer implements SubsystemDirectory, AutoCloseable {
         } else {
             Volume volume = found.get();
             MemoryVolume attached =
-                    new MemoryVolume("v" + subsystem.volume().value(), volume.disk(), volume.steering(), volume.loop());
+                    new MemoryVolume(
+                            "v" + subsystem.volume().value(),
+                            volume.disk(),
+                            volume.steering(),
+                            volume.loop());
             volume.attached().add(attached);
             reply.done(new Namespace(attached, 512, SLOT));
         }

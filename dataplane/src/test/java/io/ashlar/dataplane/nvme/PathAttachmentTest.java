@@ -44,7 +44,9 @@ final class PathAttachmentTest {
     }
 
     private void onPath(Consumer<HostPath> action) {
-        volume.loop().submit(() -> action.accept(volume.attached().getLast().path())).syncUninterruptibly();
+        volume.loop()
+                .submit(() -> action.accept(volume.attached().getLast().path()))
+                .syncUninterruptibly();
     }
 
     @Test
@@ -111,7 +113,8 @@ final class PathAttachmentTest {
 
             volume.loop().submit(replies.remove()).syncUninterruptibly();
             RawQueue.Response next = host.io.call(io(READ, 2, 0, 1));
-            assertEquals(List.of(2, INACCESSIBLE), List.of(next.id(), next.status()), "no second reply");
+            assertEquals(
+                    List.of(2, INACCESSIBLE), List.of(next.id(), next.status()), "no second reply");
         }
         Await.until(() -> server.counter("nvme.paths.inaccessible") == 0);
     }

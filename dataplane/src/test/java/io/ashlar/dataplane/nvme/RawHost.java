@@ -13,30 +13,39 @@ final class RawHost implements AutoCloseable {
     final RawQueue io;
     final int controllerId;
 
-    RawHost(NvmeTestServer server, NvmeTestServer.Volume volume, boolean digests) throws IOException {
+    RawHost(NvmeTestServer server, NvmeTestServer.Volume volume, boolean digests)
+            throws IOException {
         String nqn = volume.nqn().toString();
         admin = new RawQueue(server.address(), digests);
         controllerId = enable(admin, nqn, 0);
         io = new RawQueue(server.address(), digests);
         assertEquals(
                 0,
-                io.call(HostPdus.connect(1, 128, 0), HostPdus.connectData(nqn, HostPdus.HOST, controllerId)).status());
+                io.call(
+                                HostPdus.connect(1, 128, 0),
+                                HostPdus.connectData(nqn, HostPdus.HOST, controllerId))
+                        .status());
     }
 
     /** Connects and enables a controller with all events, and returns its id. */
     static int enable(RawQueue admin, String nqn, int keepAliveMillis) throws IOException {
         RawQueue.Response connected =
-                admin.call(HostPdus.connect(0, 32, keepAliveMillis), HostPdus.connectData(nqn, HostPdus.HOST, 0xffff));
+                admin.call(
+                        HostPdus.connect(0, 32, keepAliveMillis),
+                        HostPdus.connectData(nqn, HostPdus.HOST, 0xffff));
         assertEquals(0, connected.status());
         configure(admin, 0x46_0000);
         configure(admin, 0x46_0001);
         Await.until(() -> (status(admin) & 1) != 0);
-        assertEquals(0, admin.call(HostPdus.entry(0x09, 0, 0, 0).putInt(40, 0x0b).putInt(44, -1)).status());
+        assertEquals(
+                0,
+                admin.call(HostPdus.entry(0x09, 0, 0, 0).putInt(40, 0x0b).putInt(44, -1)).status());
         return (int) connected.result() & 0xffff;
     }
 
     static void configure(RawQueue admin, int value) throws IOException {
-        assertEquals(0, admin.call(HostPdus.fabrics(0, 0).putInt(44, 0x14).putInt(48, value)).status());
+        assertEquals(
+                0, admin.call(HostPdus.fabrics(0, 0).putInt(44, 0x14).putInt(48, value)).status());
     }
 
     static long status(RawQueue admin) throws IOException {

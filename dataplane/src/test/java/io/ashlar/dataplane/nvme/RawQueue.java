@@ -68,14 +68,19 @@ public final class RawQueue implements AutoCloseable {
         ByteBuffer pdu = pdu();
         ByteBuffer data = HostPdus.buffer(0);
         if (pdu.get(0) == 7) {
-            data = HostPdus.buffer(pdu.getInt(16)).put(0, pdu.array(), pdu.get(3) & 0xff, pdu.getInt(16));
+            data =
+                    HostPdus.buffer(pdu.getInt(16))
+                            .put(0, pdu.array(), pdu.get(3) & 0xff, pdu.getInt(16));
             if (digests) {
-                assertEquals(HostPdus.crc(data.array(), data.capacity()), pdu.getInt(pdu.capacity() - 4));
+                assertEquals(
+                        HostPdus.crc(data.array(), data.capacity()),
+                        pdu.getInt(pdu.capacity() - 4));
             }
             pdu = pdu();
         }
         assertEquals(5, pdu.get(0), "the type of the PDU");
-        return new Response(pdu.getShort(20) & 0xffff, (pdu.getShort(22) & 0xffff) >> 1, pdu.getLong(8), data);
+        return new Response(
+                pdu.getShort(20) & 0xffff, (pdu.getShort(22) & 0xffff) >> 1, pdu.getLong(8), data);
     }
 
     /** Reads an R2T for the command, and returns its tag. */

@@ -117,7 +117,8 @@ public final class AdminCommands {
 
     private Completion identify(Command command) {
         int structure = command.bits(10, 0, 8);
-        if (Identify.describesNamespace(structure) && command.namespace() != Capabilities.NAMESPACE_ID) {
+        if (Identify.describesNamespace(structure)
+                && command.namespace() != Capabilities.NAMESPACE_ID) {
             return Completion.of(Status.INVALID_NAMESPACE);
         }
         return subsystem
@@ -139,7 +140,8 @@ public final class AdminCommands {
                 page -> complete(command, part(command, page, offset, (int) length)));
     }
 
-    private static Completion part(Command command, Optional<byte[]> page, long offset, int length) {
+    private static Completion part(
+            Command command, Optional<byte[]> page, long offset, int length) {
         if (page.isEmpty()) {
             return Completion.of(Status.INVALID_LOG_PAGE);
         }

@@ -63,8 +63,8 @@ public final class AsyncEvents {
     }
 
     /**
-     * Runs {@code answered} when the host has reacted to an event that was sent after this call.
-     * It replaces an unanswered challenge.
+     * Runs {@code answered} when the host has reacted to an event that was sent after this call. It
+     * replaces an unanswered challenge.
      */
     public void challenge(Runnable answered) {
         challenge = Optional.of(answered);

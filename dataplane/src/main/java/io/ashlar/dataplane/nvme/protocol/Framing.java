@@ -20,6 +20,7 @@ public record Framing(boolean headerDigest, boolean dataDigest, int alignment) {
 
     /** Returns the digests that are in use, as PDU flags. */
     int digestFlags() {
-        return (headerDigest ? PduFormat.HEADER_DIGEST : 0) | (dataDigest ? PduFormat.DATA_DIGEST : 0);
+        return (headerDigest ? PduFormat.HEADER_DIGEST : 0)
+                | (dataDigest ? PduFormat.DATA_DIGEST : 0);
     }
 }

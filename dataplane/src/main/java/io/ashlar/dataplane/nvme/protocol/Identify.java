@@ -50,8 +50,12 @@ public final class Identify {
             case NAMESPACE -> Optional.of(namespace(namespace));
             case CONTROLLER -> Optional.of(ioController(namespace.subsystem(), controllerId));
             case ACTIVE_NAMESPACES ->
-                    Optional.of(new Fields(BYTES).u32(0, namespaceId == 0 ? Capabilities.NAMESPACE_ID : 0).bytes());
-            case NAMESPACE_IDENTIFIERS -> Optional.of(identifiers(namespace.subsystem().namespaceUuid()));
+                    Optional.of(
+                            new Fields(BYTES)
+                                    .u32(0, namespaceId == 0 ? Capabilities.NAMESPACE_ID : 0)
+                                    .bytes());
+            case NAMESPACE_IDENTIFIERS ->
+                    Optional.of(identifiers(namespace.subsystem().namespaceUuid()));
             case COMMAND_SET_CONTROLLER -> Optional.of(commandLimits(namespace.blockBytes()));
             default -> Optional.empty();
         };

@@ -1,7 +1,8 @@
 package io.ashlar.dataplane.nvme.protocol;
 
 /** What a {@link PduReader} found in the bytes from a host. */
-public sealed interface Pdu permits Command, Pdu.Initialize, Pdu.Transferred, Pdu.Terminate, Violation {
+public sealed interface Pdu
+        permits Command, Pdu.Initialize, Pdu.Transferred, Pdu.Terminate, Violation {
 
     /** The first PDU of a connection (ICReq). */
     record Initialize(Framing framing) implements Pdu {}

@@ -185,8 +185,12 @@ public final class PduReader {
             return initialize();
         }
         if (framing.headerDigest()
-                && header.u32(headerLength()) != PduFormat.digest(header.bytes(), 0, headerLength())) {
-            return violation(FatalError.HEADER_DIGEST, header.u32(headerLength()), "a header digest is wrong");
+                && header.u32(headerLength())
+                        != PduFormat.digest(header.bytes(), 0, headerLength())) {
+            return violation(
+                    FatalError.HEADER_DIGEST,
+                    header.u32(headerLength()),
+                    "a header digest is wrong");
         }
         if (type() == COMMAND && header.u32(LENGTH_AT) == end) {
             data = NO_DATA;
@@ -200,7 +204,8 @@ public final class PduReader {
             return invalid(LENGTH_AT, "ICReq has the wrong length");
         }
         if (header.u16(8) != 0) { // PFV
-            return violation(FatalError.UNSUPPORTED_PARAMETER, 8, "the PDU format version is unknown");
+            return violation(
+                    FatalError.UNSUPPORTED_PARAMETER, 8, "the PDU format version is unknown");
         }
         int alignment = header.u8(10); // HPDA
         if (alignment > MAX_ALIGNMENT_CODE) {
@@ -228,7 +233,10 @@ public final class PduReader {
         if (hasFlag(DATA_DIGEST) != framing.dataDigest()) {
             return invalid(FLAGS_AT, "the data digest flag is not as negotiated");
         }
-        if (length > (type() == COMMAND ? Capabilities.IN_CAPSULE_BYTES : Capabilities.TRANSFER_BYTES)) {
+        if (length
+                > (type() == COMMAND
+                        ? Capabilities.IN_CAPSULE_BYTES
+                        : Capabilities.TRANSFER_BYTES)) {
             return violation(FatalError.DATA_LIMIT_EXCEEDED, 0, "a PDU has too much data");
         }
         dataLength = (int) length;
@@ -253,7 +261,8 @@ public final class PduReader {
         }
         int missing = transfer.data.length - transfer.received;
         if (header.u32(TRANSFER_OFFSET_AT) != transfer.received || dataLength > missing) {
-            return violation(FatalError.DATA_OUT_OF_RANGE, 0, "data is out of order or out of range");
+            return violation(
+                    FatalError.DATA_OUT_OF_RANGE, 0, "data is out of order or out of range");
         }
         if (hasFlag(LAST_PDU) && dataLength < missing) {
             return invalid(FLAGS_AT, "the last data PDU leaves data missing");
@@ -292,6 +301,7 @@ public final class PduReader {
     private Optional<Pdu> violation(FatalError error, long information, String message) {
         int known = part == Part.COMMON_HEADER ? COMMON_BYTES : headerLength();
         part = Part.ENDED;
-        return Optional.of(new Violation(error, information, Arrays.copyOf(header.bytes(), known), message));
+        return Optional.of(
+                new Violation(error, information, Arrays.copyOf(header.bytes(), known), message));
     }
 }

@@ -30,7 +30,11 @@ public final class QueuePair {
             received++;
             if (++outstanding > entries) {
                 return Optional.of(
-                        new Violation(FatalError.SEQUENCE, 0, new byte[0], "the host overfilled its queue"));
+                        new Violation(
+                                FatalError.SEQUENCE,
+                                0,
+                                new byte[0],
+                                "the host overfilled its queue"));
             }
         }
         return pdu;

@@ -63,7 +63,14 @@ public enum Status {
             case READ_ONLY -> WRITE_PROTECTED;
             case INVALID -> INVALID_FIELD;
             case UNAVAILABLE, HELD, LOCKED, FENCED, CONFLICT, WRONG_VERSION -> INTERNAL_PATH_ERROR;
-            case LOST_UNFLUSHED, CORRUPT, IO, NOT_FOUND, ALREADY_EXISTS, UNPLACEABLE, WRONG_CLUSTER, IN_USE ->
+            case LOST_UNFLUSHED,
+                    CORRUPT,
+                    IO,
+                    NOT_FOUND,
+                    ALREADY_EXISTS,
+                    UNPLACEABLE,
+                    WRONG_CLUSTER,
+                    IN_USE ->
                     read ? UNRECOVERED_READ_ERROR : WRITE_FAULT;
         };
     }

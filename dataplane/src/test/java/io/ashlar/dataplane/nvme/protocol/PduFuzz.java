@@ -38,7 +38,8 @@ public final class PduFuzz implements FuzzTarget {
 
     private static final NamespaceInfo NAMESPACE =
             new NamespaceInfo(
-                    new SubsystemNqn(new ClusterId(new UUID(1, 2)), new VolumeId(1), Optional.empty()),
+                    new SubsystemNqn(
+                            new ClusterId(new UUID(1, 2)), new VolumeId(1), Optional.empty()),
                     1 << 20,
                     512,
                     false);
@@ -47,7 +48,10 @@ public final class PduFuzz implements FuzzTarget {
     public List<byte[]> seeds() {
         List<byte[]> seeds = new ArrayList<>();
         for (HostPdus host : List.of(new HostPdus(false), new HostPdus(true))) {
-            seeds.add(seed(host, host.capsule(connect(0, 32, 0), connectData("nqn.a", HOST, 0xffff))));
+            seeds.add(
+                    seed(
+                            host,
+                            host.capsule(connect(0, 32, 0), connectData("nqn.a", HOST, 0xffff))));
             seeds.add(
                     seed(
                             host,
@@ -62,7 +66,8 @@ public final class PduFuzz implements FuzzTarget {
                             host,
                             host.capsule(io(READ, 1, 0, 1)),
                             host.capsule(io(WRITE_ZEROES, 2, 0, 1)),
-                            host.capsule(entry(DATASET_MANAGEMENT, 3, 1, 0).putInt(44, 4), new byte[16]),
+                            host.capsule(
+                                    entry(DATASET_MANAGEMENT, 3, 1, 0).putInt(44, 4), new byte[16]),
                             host.capsule(io(WRITE, 4, 0, 1)),
                             host.data(4, 1, 0, new byte[500], false),
                             host.data(4, 1, 500, new byte[12], true)));
@@ -99,7 +104,8 @@ public final class PduFuzz implements FuzzTarget {
 
         List<String> feed(byte[] input, int pieceBytes) {
             for (int at = 1; at < input.length; at += pieceBytes) {
-                ByteBuf piece = Unpooled.wrappedBuffer(input, at, Math.min(pieceBytes, input.length - at));
+                ByteBuf piece =
+                        Unpooled.wrappedBuffer(input, at, Math.min(pieceBytes, input.length - at));
                 while (piece.isReadable()) {
                     reader.next(piece).ifPresent(this::handle);
                 }
@@ -128,7 +134,8 @@ public final class PduFuzz implements FuzzTarget {
         private void check(Command command, IoRequest request) {
             trace.add(request.getClass().getSimpleName());
             switch (request) {
-                case IoRequest.Read(IoRequest.Range range) -> check(range, Capabilities.TRANSFER_BYTES);
+                case IoRequest.Read(IoRequest.Range range) ->
+                        check(range, Capabilities.TRANSFER_BYTES);
                 case IoRequest.Zero zero -> check(zero.range(), 512 << 16);
                 case IoRequest.Write(IoRequest.Range range, boolean _) -> {
                     check(range, Capabilities.TRANSFER_BYTES);
@@ -140,25 +147,32 @@ public final class PduFuzz implements FuzzTarget {
                 }
                 case IoRequest.Deallocate deallocate -> {
                     if (command.data().length > 0) {
-                        io.ranges(deallocate, command.data()).forEach(range -> check(range, 512L << 32));
+                        io.ranges(deallocate, command.data())
+                                .forEach(range -> check(range, 512L << 32));
                     }
                 }
                 case IoRequest.Flush _ -> {}
-                case IoRequest.Answered(Completion completion) -> complete(command.id(), completion);
+                case IoRequest.Answered(Completion completion) ->
+                        complete(command.id(), completion);
             }
         }
 
         private static void check(IoRequest.Range range, long maxBytes) {
-            assertTrue(range.offset() >= 0 && range.end() > range.offset() && range.length() <= maxBytes);
+            assertTrue(
+                    range.offset() >= 0
+                            && range.end() > range.offset()
+                            && range.length() <= maxBytes);
         }
 
         private void complete(int commandId, Completion completion) {
             trace.add(completion.status().toString());
             assertTrue(completion.data().length <= Capabilities.LOG_BYTES);
             ByteBuf sent =
-                    Unpooled.wrappedBuffer(writer.completion(commandId, completion, 0, 0).toArray(byte[][]::new));
+                    Unpooled.wrappedBuffer(
+                            writer.completion(commandId, completion, 0, 0).toArray(byte[][]::new));
             while (sent.isReadable()) {
-                sent.skipBytes(sent.getIntLE(sent.readerIndex() + 4)); // throws if a length is wrong
+                sent.skipBytes(
+                        sent.getIntLE(sent.readerIndex() + 4)); // throws if a length is wrong
             }
         }
 

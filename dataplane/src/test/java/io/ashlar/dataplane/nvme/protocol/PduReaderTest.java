@@ -68,7 +68,9 @@ final class PduReaderTest {
             int id, int tag, int offset, int length, boolean last, int status, int information) {
         read(host.initialize());
         assertEquals(1, reader.expect(7, requested));
-        assertEquals(List.of(status, information), violation(host.data(id, tag, offset, new byte[length], last)));
+        assertEquals(
+                List.of(status, information),
+                violation(host.data(id, tag, offset, new byte[length], last)));
     }
 
     @Test
@@ -77,7 +79,8 @@ final class PduReaderTest {
         request[10] = 15;
         Framing framing = assertInstanceOf(Pdu.Initialize.class, read(request)).framing();
 
-        byte[] header = new PduWriter(framing).completion(1, Completion.ofData(requested), 1, 0).getFirst();
+        byte[] header =
+                new PduWriter(framing).completion(1, Completion.ofData(requested), 1, 0).getFirst();
 
         assertEquals(64, header.length);
         assertEquals(64, header[3]);
