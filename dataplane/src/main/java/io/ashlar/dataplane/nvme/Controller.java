@@ -32,6 +32,7 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
     private final Timeout shutdown = new Timeout();
     private NamespaceInfo namespace;
     private Optional<IoQueue> io = Optional.empty();
+    private boolean started;
     private boolean closed;
 
     Controller(
@@ -76,7 +77,12 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
 
     /** Takes over the admin connection, once the host has authenticated. */
     void start() {
+        started = true;
         adminQueue.start();
+    }
+
+    boolean isStarted() {
+        return started;
     }
 
     boolean acceptsIoQueue() {
@@ -88,6 +94,9 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
         if (!acceptsIoQueue()) {
             connection.drop("its controller has ended, or has an I/O queue already");
             return;
+        }
+        if (commands.retryDelays()) {
+            connection.queue().stateRetryDelays();
         }
         IoQueue queue =
                 new IoQueue(

@@ -1,8 +1,12 @@
 package io.ashlar.dataplane.nvme;
 
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.function.IntFunction;
 
 /**
@@ -14,33 +18,59 @@ final class Controllers {
     /** The most controllers that one subsystem can have on one server. */
     static final int PER_SERVER = 128;
 
-    private record Key(String subsystemNqn, int id) {}
+    /** The most controllers of a subsystem whose hosts have not authenticated yet. */
+    static final int UNAUTHENTICATED = 64;
 
-    private final Map<Key, Controller> controllers = new HashMap<>();
+    /** The controllers of each subsystem by id, oldest first. */
+    private final Map<String, SequencedMap<Integer, Controller>> subsystems = new HashMap<>();
 
     /** Ids are assigned in rotation, so that a delayed Connect rarely finds a new controller. */
     private int next;
 
-    /** Creates a controller under a free id of the slot's range; empty if there is none. */
+    /**
+     * Creates a controller under a free id of the slot's range; empty if there is none. Call it on
+     * the subsystem's loop.
+     */
     synchronized Optional<Controller> add(
             String subsystemNqn, int slot, IntFunction<Controller> create) {
+        evictUnauthenticated(subsystemNqn);
+        Map<Integer, Controller> controllers =
+                subsystems.computeIfAbsent(subsystemNqn, _ -> new LinkedHashMap<>());
         for (int attempt = 0; attempt < PER_SERVER; attempt++) {
             next = (next + 1) % PER_SERVER;
-            Key key = new Key(subsystemNqn, 1 + PER_SERVER * slot + next);
-            if (!controllers.containsKey(key)) {
-                Controller controller = create.apply(key.id);
-                controllers.put(key, controller);
+            int id = 1 + PER_SERVER * slot + next;
+            if (!controllers.containsKey(id)) {
+                Controller controller = create.apply(id);
+                controllers.put(id, controller);
                 return Optional.of(controller);
             }
         }
         return Optional.empty();
     }
 
+    /** Keeps connections that only name a host from using up the ids that this host needs. */
+    private void evictUnauthenticated(String subsystemNqn) {
+        List<Controller> waiting =
+                of(subsystemNqn).values().stream().filter(one -> !one.isStarted()).toList();
+        if (waiting.size() >= UNAUTHENTICATED) {
+            waiting.getFirst().end("too many connections have not authenticated");
+        }
+    }
+
+    private Map<Integer, Controller> of(String subsystemNqn) {
+        return Objects.requireNonNullElse(subsystems.get(subsystemNqn), Map.of());
+    }
+
     synchronized Optional<Controller> find(String subsystemNqn, int id) {
-        return Optional.ofNullable(controllers.get(new Key(subsystemNqn, id)));
+        return Optional.ofNullable(of(subsystemNqn).get(id));
     }
 
     synchronized void remove(String subsystemNqn, int id) {
-        controllers.remove(new Key(subsystemNqn, id));
+        subsystems.computeIfPresent(
+                subsystemNqn,
+                (_, controllers) -> {
+                    controllers.remove(id);
+                    return controllers.isEmpty() ? null : controllers;
+                });
     }
 }

@@ -37,11 +37,12 @@ final class DiscoveryController implements AdminCommands.Subsystem {
         this.context = context;
         Duration keepAlive = connect.keepAlive().isZero() ? IDLE_TIMEOUT : connect.keepAlive();
         this.commands = new AdminCommands(this, connection::complete, keepAlive);
-        this.queue = new AdminQueue(connection, commands, poll::cancel);
+        this.queue = new AdminQueue(connection, commands, this::closed);
     }
 
     /** Takes over the connection. */
     void start(List<SubsystemDirectory.Port> ports) {
+        context.discoveries().enter(connection.channel());
         update(ports);
         pollLater();
         queue.start();
@@ -49,8 +50,21 @@ final class DiscoveryController implements AdminCommands.Subsystem {
 
     private void pollLater() {
         if (!connection.isClosed()) {
-            poll.start(loop(), context.limits().discoveryPoll(), () -> refresh(this::pollLater));
+            poll.start(loop(), context.limits().discoveryPoll(), this::poll);
         }
+    }
+
+    private void poll() {
+        if (commands.events().isEnabled(AsyncEvents.Event.DISCOVERY_CHANGED)) {
+            refresh(this::pollLater);
+        } else {
+            pollLater();
+        }
+    }
+
+    private void closed() {
+        poll.cancel();
+        context.discoveries().leave(connection.channel());
     }
 
     /** Reads the log again. If the metadata group does not answer, the log stays as it is. */

@@ -47,6 +47,11 @@ final class HostConnection extends ChannelInboundHandlerAdapter {
         /** Netty has finished reading, or the socket accepts data again. */
         void mayFlush();
 
+        /** Returns whether a part of a PDU may still be queued, so that no other can be sent. */
+        default boolean isSending() {
+            return false;
+        }
+
         /** The connection is closed or closing. Called once. */
         void closed();
     }
@@ -130,7 +135,9 @@ final class HostConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void terminate(Violation violation) {
-        write(violation.terminationRequest());
+        if (phase.filter(Phase::isSending).isEmpty()) {
+            write(violation.terminationRequest());
+        }
         dropWhenSent(violation.message());
     }
 

@@ -103,6 +103,11 @@ final class IoQueue implements HostConnection.Phase, ConnectionFlow.Requests, By
     }
 
     @Override
+    public boolean isSending() {
+        return !flow.outbox().isEmpty();
+    }
+
+    @Override
     public void pump() {
         if (pumping || connection.isClosed()) {
             return;

@@ -8,7 +8,7 @@ import java.time.Duration;
  *
  * @param connections the most open connections; a controller has two
  * @param handshakes the most connections that have not completed Connect and authentication; a new
- *     one evicts the oldest
+ *     one evicts the oldest. Discovery controllers have a separate limit of the same size
  * @param handshakeTime the time for Connect and authentication, which includes a takeover
  * @param challengeTime the time within which a host must answer a challenge, or finish a shutdown
  * @param noRouteTime how long a path may lack a route before it is reported as inaccessible

@@ -82,7 +82,7 @@ final class PathAttachment {
         return closed;
     }
 
-    /** Announces the path. The host must not be able to send I/O commands yet. */
+    /** Announces the path to the lease holder. */
     void arrive() {
         current.ifPresent(Attempt::arrive);
     }
@@ -179,26 +179,13 @@ final class PathAttachment {
                             .ifPresentOrElse(queue -> queue.whenBudgetAllows(resend), resend));
             volume.onLost(this::lost);
             if (isCurrent()) {
-                volume.arrive(this, Reply.of(_ -> announced(), (_, _) -> lost()));
+                volume.arrive(this, Reply.of(_ -> open(), (_, _) -> lost()));
             }
         }
 
         private void lost() {
             if (isCurrent()) {
                 lose();
-            }
-        }
-
-        /**
-         * A new attachment may have been given the claim without a challenge. That is safe only for
-         * a new controller. On an older one, the host may have abandoned writes that are still on
-         * their way.
-         */
-        private void announced() {
-            if (arrived) {
-                challenge(this::open);
-            } else {
-                open();
             }
         }
 

@@ -226,15 +226,22 @@ final class QueueSetup implements HostConnection.Phase {
             return;
         }
         timeout.cancel();
+        context.gate().leave(channel); // a channel without a loop would not report its close
+        Runnable failed =
+                () -> {
+                    connection.close();
+                    gone.run();
+                };
         // Later, so that the current loop has left this connection's handlers when it moves.
         channel.eventLoop()
-                .execute(() -> LoopChange.move(channel, loop, () -> moved(arrived, gone), gone));
+                .execute(() -> LoopChange.move(channel, loop, () -> moved(arrived, gone), failed));
     }
 
     private void moved(Runnable arrived, Runnable gone) {
         if (finished) {
             gone.run();
         } else {
+            context.gate().enter(channel);
             startTimeout();
             arrived.run();
         }

@@ -1,12 +1,18 @@
 package io.ashlar.dataplane.nvme;
 
+import com.codahale.metrics.Counter;
 import io.ashlar.common.metrics.Metrics;
 import io.ashlar.dataplane.front.ClientResources;
 import io.ashlar.dataplane.front.ConnectionMetrics;
 import io.ashlar.dataplane.front.HandshakeGate;
 import io.ashlar.dataplane.nvme.auth.HostSecrets;
 
-/** The state that all connections of an NVMe server share. Thread-safe. */
+/**
+ * The state that all connections of an NVMe server share. Thread-safe.
+ *
+ * @param discoveries limits the discovery controllers, which any host may create, so that they
+ *     cannot use up the server's connections
+ */
 record TargetContext(
         SubsystemDirectory directory,
         HostSecrets secrets,
@@ -15,6 +21,7 @@ record TargetContext(
         NvmeMetrics metrics,
         ConnectionMetrics connections,
         HandshakeGate gate,
+        HandshakeGate discoveries,
         Controllers controllers) {
 
     static TargetContext of(
@@ -32,6 +39,9 @@ record TargetContext(
                 NvmeMetrics.of(metrics.registry()),
                 connections,
                 new HandshakeGate(limits.handshakes(), connections),
+                new HandshakeGate(
+                        limits.handshakes(),
+                        new ConnectionMetrics(connections.open(), new Counter(), connections.dropped())),
                 new Controllers());
     }
 }

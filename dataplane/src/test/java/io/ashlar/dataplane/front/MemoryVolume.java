@@ -47,6 +47,7 @@ public final class MemoryVolume implements AttachedVolume {
     private Runnable lost = () -> {};
     private Runnable look = () -> {};
     private Optional<HostPath> path = Optional.empty();
+    private volatile boolean newPath;
 
     public MemoryVolume(String name, MemoryDisk disk, Steering steering, EventLoop loop) {
         this.name = name;
@@ -103,7 +104,12 @@ public final class MemoryVolume implements AttachedVolume {
     public void arrive(HostPath arriving, Reply<Done> reply) {
         onLoop();
         path = Optional.of(arriving);
+        newPath = arriving.isNew();
         AttachedVolume.super.arrive(arriving, reply);
+    }
+
+    public boolean arrivedOnNewPath() {
+        return newPath;
     }
 
     /** Returns the path of a multipath host. */

@@ -14,12 +14,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.Await;
 import io.ashlar.dataplane.nbd.NbdLimits;
+import io.ashlar.dataplane.nvme.auth.Authentication;
 import io.ashlar.dataplane.nvme.auth.HostSecrets;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.AutoClose;
@@ -137,17 +140,64 @@ final class ConnectTest {
         }
     }
 
+    private static NvmeTestServer withOneHandshake() {
+        Duration never = Duration.ofHours(1);
+        NvmeLimits limits = new NvmeLimits(8, 1, never, never, never, never, never);
+        return new NvmeTestServer(HostSecrets.NONE, limits, NbdLimits.standard().inFlight());
+    }
+
     @Test
     void aHostThatNeverConnectsIsEvictedByLaterOnes() throws IOException {
-        Duration never = Duration.ofHours(1);
-        NvmeLimits oneHandshake = new NvmeLimits(8, 1, never, never, never, never, never);
-        try (NvmeTestServer small =
-                        new NvmeTestServer(
-                                HostSecrets.NONE, oneHandshake, NbdLimits.standard().inFlight());
+        try (NvmeTestServer small = withOneHandshake();
                 RawQueue idle = new RawQueue(small.address(), false);
                 RawHost host = new RawHost(small, small.add(1 << 20), false)) {
             idle.assertClosed();
             assertEquals(0, host.io.call(io(READ, 1, 0, 1)).status());
+        }
+    }
+
+    @Test
+    void anIdleDiscoveryControllerIsEvictedByLaterOnes() throws IOException {
+        try (NvmeTestServer small = withOneHandshake();
+                RawQueue idle = new RawQueue(small.address(), false)) {
+            RawHost.enable(idle, DISCOVERY, -1);
+            try (RawQueue later = new RawQueue(small.address(), false)) {
+                RawHost.enable(later, DISCOVERY, 0);
+                idle.assertClosed();
+            }
+        }
+    }
+
+    @Test
+    void connectionsThatDoNotAuthenticateCannotUseUpTheControllerIds() throws IOException {
+        List<RawQueue> silent = new ArrayList<>();
+        try (NvmeTestServer guarded = new NvmeTestServer((_, _) -> Optional.of(new Unanswered()))) {
+            byte[] data = connectData(guarded.add(1 << 20).nqn().toString(), HOST, 0xffff);
+            for (int i = 0; i <= Controllers.PER_SERVER; i++) {
+                silent.add(new RawQueue(guarded.address(), false));
+                assertEquals(0, silent.getLast().call(connect(0, 32, 0), data).status());
+            }
+            silent.getFirst().assertClosed();
+            assertEquals(0x4191, silent.getLast().call(entry(0x18, 0, 0, 0)).status());
+        } finally {
+            for (RawQueue queue : silent) {
+                queue.close();
+            }
+        }
+    }
+
+    private static final class Unanswered implements Authentication {
+        @Override
+        public State state() {
+            return State.IN_PROGRESS;
+        }
+
+        @Override
+        public void send(byte[] message) {}
+
+        @Override
+        public byte[] receive(int maxBytes) {
+            return new byte[0];
         }
     }
 

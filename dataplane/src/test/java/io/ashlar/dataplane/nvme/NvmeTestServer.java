@@ -45,7 +45,7 @@ public final class NvmeTestServer implements SubsystemDirectory, AutoCloseable {
 
     /** No timer ends a controller, and polls are frequent. */
     static final NvmeLimits PATIENT =
-            new NvmeLimits(64, 64, NEVER, NEVER, NEVER, SOON, SOON.multipliedBy(20));
+            new NvmeLimits(256, 256, NEVER, NEVER, NEVER, SOON, SOON.multipliedBy(20));
 
     final Metrics metrics = new Metrics();
 

@@ -120,18 +120,33 @@ final class PathAttachmentTest {
     }
 
     @Test
-    void aPathThatIsAttachedAgainExecutesNothingUntilTheHostHasAnswered() throws IOException {
+    void aPathThatIsAttachedAgainMayCarryAbandonedWrites() throws IOException {
         try (RawHost host = new RawHost(server, volume, false)) {
-            volume.attached().getLast().lose();
-            Await.until(() -> server.metrics.registry().meter("nvme.challenges").getCount() == 1);
+            assertTrue(volume.attached().getFirst().arrivedOnNewPath());
 
-            assertEquals(INACCESSIBLE, host.io.call(io(WRITE, 1, 0, 1), new byte[512]).status());
-            assertEquals(0, volume.steering().requests.get());
+            volume.attached().getFirst().lose();
+            Await.until(() -> volume.attached().size() == 2 && host.anaState() == 1);
 
-            assertEquals(ANA_CHANGED, host.nextEvent());
-            assertEquals(ANA_CHANGED, host.nextEvent());
-            assertEquals(1, host.anaState());
+            assertFalse(volume.attached().getLast().arrivedOnNewPath());
             assertEquals(0, host.io.call(io(WRITE, 1, 0, 1), new byte[512]).status());
+        }
+    }
+
+    @Test
+    void aHostThatAsksForItIsToldToDelayItsRetries() throws IOException {
+        byte[] behavior = new byte[512];
+        behavior[0] = 1;
+        try (RawQueue admin = new RawQueue(server.address(), false);
+                RawQueue io = new RawQueue(server.address(), false)) {
+            String nqn = volume.nqn().toString();
+            int id = RawHost.enable(admin, nqn, 0);
+            assertEquals(50, admin.call(entry(0x06, 0, 0, 4096).putInt(40, 1)).data().getShort(128));
+            assertEquals(0, admin.call(entry(0x09, 0, 0, 0).putInt(40, 0x16), behavior).status());
+            io.call(HostPdus.connect(1, 32, 0), HostPdus.connectData(nqn, HostPdus.HOST, id));
+
+            volume.steering().failure.set(ErrorCode.UNAVAILABLE);
+            volume.steering().failing = true;
+            assertEquals(0x800 | 0x300, io.call(io(WRITE, 1, 0, 1), new byte[512]).status());
         }
     }
 

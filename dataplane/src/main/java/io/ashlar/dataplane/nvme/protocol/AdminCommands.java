@@ -48,6 +48,7 @@ public final class AdminCommands {
     private static final int NUMBER_OF_QUEUES = 0x07;
     private static final int EVENT_CONFIGURATION = 0x0b;
     private static final int KEEP_ALIVE_TIMER = 0x0f;
+    private static final int HOST_BEHAVIOR = 0x16;
 
     /** One submission queue and one completion queue; both numbers count from 0. */
     private static final Completion ONE_QUEUE = Completion.ofResult(0);
@@ -59,6 +60,7 @@ public final class AdminCommands {
     private final Properties properties;
     private final AsyncEvents events;
     private Duration keepAlive;
+    private boolean retryDelays;
 
     /** Creates the state of a disabled controller. */
     public AdminCommands(Subsystem subsystem, Completer completer, Duration keepAlive) {
@@ -76,6 +78,11 @@ public final class AdminCommands {
     /** Returns the keep-alive timeout that the host has set; zero for none. */
     public Duration keepAlive() {
         return keepAlive;
+    }
+
+    /** Returns whether the host has enabled retry delays (ACRE). */
+    public boolean retryDelays() {
+        return retryDelays;
     }
 
     /** Makes the enabled controller accept commands. */
@@ -171,6 +178,10 @@ public final class AdminCommands {
             }
             case KEEP_ALIVE_TIMER -> {
                 keepAlive = Duration.ofMillis(value);
+                yield Completion.OK;
+            }
+            case HOST_BEHAVIOR -> {
+                retryDelays = command.data().length > 0 && command.data()[0] == 1;
                 yield Completion.OK;
             }
             default -> Completion.of(Status.INVALID_FIELD);

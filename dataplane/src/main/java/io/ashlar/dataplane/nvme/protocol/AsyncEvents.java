@@ -54,9 +54,14 @@ public final class AsyncEvents {
         configuration = enabledEvents;
     }
 
+    /** Returns whether the host wants to be told of an event. */
+    public boolean isEnabled(Event event) {
+        return (configuration & event.mask) != 0;
+    }
+
     /** Reports an event, if the host has enabled it. Unreported events of one kind are merged. */
     public void raise(Event event) {
-        if ((configuration & event.mask) != 0) {
+        if (isEnabled(event)) {
             pending.add(event);
             deliver();
         }

@@ -86,6 +86,7 @@ public final class Identify {
                 .u8(76, 0x0b) // CMIC: several ports and controllers, with ANA
                 .u32(92, events) // OAES
                 .u8(111, 1) // CNTRLTYPE: I/O
+                .u16(128, 50) // CRDT1: 5 s
                 .u8(258, 3) // ACL
                 .u8(260, 0x03) // FRMW: one read-only slot
                 .u8(342, 10) // ANATT, in seconds

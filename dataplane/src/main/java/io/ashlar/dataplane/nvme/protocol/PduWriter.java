@@ -50,7 +50,7 @@ final class PduWriter {
     }
 
     /** Returns a completion's PDUs, as arrays to be sent in order. The data is not copied. */
-    List<byte[]> completion(int commandId, Completion completion, int queueId, int queueHead) {
+    List<byte[]> completion(int commandId, Completion completion, int queueId, int queueHead, boolean retryDelays) {
         byte[] response =
                 sealed(
                         withoutData(RESPONSE)
@@ -58,7 +58,7 @@ final class PduWriter {
                                 .u16(16, queueHead)
                                 .u16(18, queueId)
                                 .u16(20, commandId)
-                                .u16(22, completion.status().field()));
+                                .u16(22, completion.status().field(retryDelays)));
         byte[] data = completion.data();
         if (data.length == 0) {
             return List.of(response);

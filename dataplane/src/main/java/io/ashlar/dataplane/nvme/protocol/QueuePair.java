@@ -19,6 +19,7 @@ public final class QueuePair {
 
     private long received;
     private int outstanding;
+    private boolean retryDelays;
 
     /** Creates the state of a new connection. */
     public QueuePair() {}
@@ -52,6 +53,11 @@ public final class QueuePair {
         entries = connect.entries();
     }
 
+    /** Makes completions state a delay for retries, which the host has enabled (ACRE). */
+    public void stateRetryDelays() {
+        retryDelays = true;
+    }
+
     /** Registers the array for a command's data, and returns the tag of the transfer. */
     public int expect(int commandId, byte[] into) {
         return reader.expect(commandId, into);
@@ -65,6 +71,6 @@ public final class QueuePair {
     /** Completes a command, and returns the arrays to send, in order. */
     public List<byte[]> complete(int commandId, Completion completion) {
         outstanding--;
-        return writer.completion(commandId, completion, id, (int) (received % entries));
+        return writer.completion(commandId, completion, id, (int) (received % entries), retryDelays);
     }
 }

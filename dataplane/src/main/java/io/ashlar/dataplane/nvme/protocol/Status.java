@@ -40,15 +40,21 @@ public enum Status {
 
     private static final int DO_NOT_RETRY = 1 << 14;
 
+    /** Selects the first retry delay of Identify Controller (CRD). */
+    private static final int FIRST_RETRY_DELAY = 1 << 11;
+
     private final int field;
 
     Status(int code, Retry retry) {
         this.field = (retry == Retry.NEVER ? code | DO_NOT_RETRY : code) << 1;
     }
 
-    /** Returns the last 16 bits of a completion queue entry. */
-    int field() {
-        return field;
+    /**
+     * Returns the last 16 bits of a completion queue entry. A host with native multipath ignores a
+     * retry delay. Any other would use up its retries of a path error within milliseconds.
+     */
+    int field(boolean retryDelays) {
+        return retryDelays && isPathError() ? field | (FIRST_RETRY_DELAY << 1) : field;
     }
 
     /** Returns whether the host repeats the command on another path, unseen by its programs. */
