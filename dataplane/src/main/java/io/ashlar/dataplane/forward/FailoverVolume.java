@@ -149,7 +149,10 @@ public final class FailoverVolume implements AttachedVolume {
 
     @Override
     public void zero(long offset, long length, boolean mayTrim, boolean fua, Reply<Done> reply) {
-        ask((to, answer) -> to.zero(offset, length, mayTrim, fua, answer), reply, Kind.ofChange(fua));
+        ask(
+                (to, answer) -> to.zero(offset, length, mayTrim, fua, answer),
+                reply,
+                Kind.ofChange(fua));
     }
 
     @Override

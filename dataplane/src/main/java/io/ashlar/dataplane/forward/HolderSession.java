@@ -166,7 +166,8 @@ final class HolderSession {
             case ForwardReply.RollCall() -> callRoll();
             case ForwardReply.Rest(long nanos) -> clients.forEach(client -> client.throttle(nanos));
             case ForwardReply.Lost(String reason) -> end(ErrorCode.UNAVAILABLE, reason);
-            case ForwardReply.PathChanged changed -> paths.changed(changed.path(), changed.status());
+            case ForwardReply.PathChanged changed ->
+                    paths.changed(changed.path(), changed.status());
             case ForwardReply.PathRefused(long path) -> paths.refused(path);
             case ForwardReply.Data data -> answered(data.id(), data);
             case ForwardReply.Done done -> answered(done.id(), done);

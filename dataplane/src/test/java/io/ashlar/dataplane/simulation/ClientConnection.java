@@ -90,19 +90,19 @@ sealed class ClientConnection permits PathConnection {
         made.onRollCall(this::leaveIfClosed);
         opened = Optional.of(made);
         announce(
-                        made,
-                        new Reply<>() {
-                            @Override
-                            public void done(Done done) {
-                                open = Optional.of(made);
-                                then.run();
-                            }
+                made,
+                new Reply<>() {
+                    @Override
+                    public void done(Done done) {
+                        open = Optional.of(made);
+                        then.run();
+                    }
 
-                            @Override
-                            public void failed(ErrorCode code, String message) {
-                                then.run();
-                            }
-                        });
+                    @Override
+                    public void failed(ErrorCode code, String message) {
+                        then.run();
+                    }
+                });
     }
 
     /** Announces the client to the lease holder. */

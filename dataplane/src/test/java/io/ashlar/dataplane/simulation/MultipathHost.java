@@ -77,7 +77,9 @@ final class MultipathHost extends Client {
         }
     }
 
-    /** While faults last, the path in use stalls now and then, and the host often gives up on it. */
+    /**
+     * While faults last, the path in use stalls now and then, and the host often gives up on it.
+     */
     private void stallLater() {
         long pause = rng().between(Nanos.millis(200), Nanos.seconds(2));
         if (faultsLast(pause)) {

@@ -37,7 +37,8 @@ final class OnePathIsOptimized implements Checker {
                                 && optimized.stream().noneMatch(this::onHolder));
         if (wrong) {
             throw new Violation(
-                    NAME, paths.stream().map(path -> path + " " + path.state()).toList().toString());
+                    NAME,
+                    paths.stream().map(path -> path + " " + path.state()).toList().toString());
         }
     }
 

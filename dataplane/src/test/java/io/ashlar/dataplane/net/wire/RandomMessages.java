@@ -105,7 +105,8 @@ public final class RandomMessages {
                 to(
                         new ForwardRequest.Claimed(
                                 positive(),
-                                new ForwardRequest.Write(number(), ragged(), random.nextBoolean()))),
+                                new ForwardRequest.Write(
+                                        number(), ragged(), random.nextBoolean()))),
                 to(new ForwardRequest.Survey(number(), place(), positive())));
     }
 
