@@ -36,7 +36,8 @@ class Scenario:
 
 
 def scenario(*options, sabotage=None, slow=False):
-    """On a cluster with these options of local-cluster. --quick leaves out a slow scenario."""
+    """On a cluster with these options of local-cluster. --quick leaves out a slow scenario.
+    An option may be a function that is given a scratch directory, and returns the option."""
     def register(function):
         made = Scenario(function, options, sabotage, slow)
         SCENARIOS[made.name] = made

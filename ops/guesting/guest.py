@@ -15,14 +15,15 @@ BOOT_SECONDS = 240
 class Guest:
     """One guest, until closed. Its kernel's messages are in a file."""
 
-    def __init__(self, directory, *, memory=256, processors=1, extra=(), devices=()):
+    def __init__(self, directory, *, memory=256, processors=1, extra=(), devices=(),
+                 linux=parts.KEPT, modules=()):
         self.kernel_log = directory / "kernel.log"
         self.transcript = open(directory / "guest.log", "w", encoding="utf-8")
-        archive = parts.initial_file_system(directory, extra)
+        archive = parts.initial_file_system(directory, extra, linux, modules)
         # It dies with the test, however that ends.
         words = ["setpriv", "--pdeathsig", "KILL", "qemu-system-x86_64", "-accel", "tcg", "-cpu", "max",
                  "-m", memory, "-smp", processors, "-nodefaults", "-no-user-config", "-no-reboot",
-                 "-display", "none", "-kernel", parts.kernel(), "-initrd", archive,
+                 "-display", "none", "-kernel", parts.kernel(linux), "-initrd", archive,
                  "-append", "console=ttyS0 quiet loglevel=6 panic=-1",
                  "-serial", f"file:{self.kernel_log}", "-serial", "stdio", *devices]
         self.pending = b""

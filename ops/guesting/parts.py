@@ -62,14 +62,15 @@ class Apt:
 
     KEYS = "/usr/share/keyrings/debian-archive-keyring.gpg"
 
-    def __init__(self, directory):
-        self.directory = directory
+    def __init__(self, directory, release=RELEASE):
+        self.directory, self.release = directory, release
         for part in ("lists/partial", "cache/archives/partial"):
             (directory / part).mkdir(parents=True)
         sources = directory / "sources.list"
-        sources.write_text(f"deb [signed-by={self.KEYS}] {archive()} {RELEASE} main\n", encoding="utf-8")
+        sources.write_text(f"deb [signed-by={self.KEYS}] {archive()} {release} main\n", encoding="utf-8")
         settings = {"Dir::Etc::SourceList": sources, "Dir::Etc::SourceParts": "/dev/null",
                     "Dir::State::Lists": directory / "lists", "Dir::Cache": directory / "cache",
+                    "Dir::State::status": "/dev/null",  # ignores what this machine has installed
                     "APT::Architecture": "amd64", "Acquire::Languages": "none"}
         self.options = [f"-o{name}={value}" for name, value in settings.items()]
         self.do("apt-get", "update", "-q", "--error-on=any")
@@ -85,7 +86,7 @@ class Apt:
         """The package behind the one that always depends on the newest."""
         depends = re.search(r"Depends: (linux-image-\S+)", self.do("apt-cache", "depends", KERNEL))
         if not depends:
-            raise Failed(f"Debian {RELEASE} has no package {KERNEL}")
+            raise Failed(f"Debian {self.release} has no package {KERNEL}")
         return depends.group(1)
 
     def download(self, package):
@@ -101,15 +102,15 @@ def archive():
     return next((uri for uri in known if uri.rstrip("/").endswith("debian")), "http://deb.debian.org/debian/")
 
 
-def kernel():
-    return next((KEPT / "boot").glob("vmlinuz-*"))
+def kernel(linux=KEPT):
+    return next((linux / "boot").glob("vmlinuz-*"))
 
 
-def modules():
+def modules(linux=KEPT, more=()):
     """The contents of files by name, in the order in which they need each other, as each says itself:
     another kernel has another, and has some of them built in."""
-    place = KEPT / "usr" / "lib" / "modules"
-    files = {path.name.split(".")[0].replace("-", "_"): path for path in place.rglob("*.ko.xz")}
+    place = next(path for path in (linux / "usr/lib/modules", linux / "lib/modules") if path.exists())
+    files = {path.name.split(".")[0].replace("-", "_"): path for path in place.rglob("*.ko*")}
     built_in = {pathlib.Path(line).stem.replace("-", "_")
                 for line in next(place.glob("*/modules.builtin")).read_text(encoding="utf-8").splitlines()}
     ordered = {}
@@ -117,12 +118,14 @@ def modules():
     def add(name):
         if name in ordered or name in built_in:
             return
-        content = lzma.decompress(files[name].read_bytes())
+        content = files[name].read_bytes()
+        if files[name].suffix == ".xz":
+            content = lzma.decompress(content)
         needs = re.search(rb"\0depends=([^\0]*)\0", content).group(1).decode()
         for needed in filter(None, needs.split(",")):
             add(needed.replace("-", "_"))
         ordered[name] = content
-    for wanted in MODULES:
+    for wanted in (*MODULES, *more):
         add(wanted)
     return ordered
 
@@ -152,7 +155,7 @@ def jdk():
     raise Failed("no JDK 25 found; set JAVA25_HOME")
 
 
-def initial_file_system(directory, extra=()):
+def initial_file_system(directory, extra=(), linux=KEPT, more_modules=()):
     """Makes one in the directory and returns its archive.
 
     extra: pairs of a file or directory of this machine and its place in the guest."""
@@ -161,7 +164,7 @@ def initial_file_system(directory, extra=()):
     (root / "modules").mkdir()
     shutil.copy2(BUSYBOX, root / "bin" / "busybox")
     shutil.copy2(HERE / "init", root / "init")
-    loaded = modules()
+    loaded = modules(linux, more_modules)
     for name, content in loaded.items():
         (root / "modules" / f"{name}.ko").write_bytes(content)
     (root / "modules" / "order").write_text("\n".join(loaded) + "\n")

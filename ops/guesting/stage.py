@@ -33,11 +33,12 @@ def recipe(start, **values):
 class Stage:
     """What a scenario is given."""
 
-    def __init__(self, name, cluster, directory, quick, sabotaged, say):
+    def __init__(self, name, cluster, directory, quick, sabotaged, say, kernel, faults):
         self.volume, self.cluster, self.directory, self.quick = name, cluster, directory, quick
         self.sabotaged = sabotaged
         self.patience = SABOTAGED_SECONDS if sabotaged else RETURN_SECONDS
         self.say = say
+        self.kernel, self.faults = kernel, faults
 
     def address(self, server):
         host, port = self.cluster.env["nbd"][server].removeprefix("nbd://").rsplit(":", 1)

@@ -1,0 +1,80 @@
+"""The NVMe scenario in which the guest authenticates with DH-HMAC-CHAP."""
+
+import pathlib
+import signal
+
+from attached import scenario
+from cluster import Failed, until
+from nvme_host import CLUSTER, DIGESTS, HOST_NQN, LIMIT, Host, boot
+from stage import Stage
+
+SECRETS = "nvme.secrets"
+
+
+def secrets_option(scratch: pathlib.Path) -> str:
+    """Creates an empty file of secrets beside the cluster's directory."""
+    (scratch / SECRETS).touch(mode=0o600)
+    return f"--server-option=--nvme-secrets={scratch / SECRETS}"
+
+
+@scenario(*CLUSTER, secrets_option, slow=True)
+def nvme_auth(stage: Stage) -> None:
+    """DH-HMAC-CHAP with every form of secret, in one and in both directions; a missing or wrong
+    secret is refused; a secret is replaced while the guest is connected"""
+    if stage.kernel == "6.1":
+        raise Failed("Debian's cloud kernel 6.1 is built without NVMe authentication")
+    with boot(stage) as host:
+        volume = host.create(stage.volume, 16)
+
+        def use(secrets: str) -> None:
+            host.connect(volume, volume.addresses[0], f"{DIGESTS} {secrets}")
+            disk = host.disk(volume)
+            host.do(f"write_block {disk} 0 A")
+            host.expect_block(disk, 0, "A")
+            host.disconnect(volume)
+
+        def refused(secrets: str, kernel_message: str) -> None:
+            host.do("dmesg -c >/dev/null")
+            host.refused(f"nvme connect {volume.addresses[0].options} --nqn {volume.subsystem}"
+                         f" {secrets}", "could not add new controller")
+            host.do(f"dmesg | grep -E '{kernel_message}'")
+
+        for transform, length in ((0, 32), (0, 48), (0, 64), (1, 32), (2, 48), (3, 64)):
+            own, theirs = (generate(host, transform, length) for _ in range(2))
+            install(stage, f"{own} {theirs}")
+            use(f"--dhchap-secret {own}")
+            use(f"--dhchap-secret {own} --dhchap-ctrl-secret {theirs}")
+        stage.say("six forms of secret work, in one and in both directions")
+
+        other = generate(host, 1, 32)
+        refused("", "no key|authentication setup failed")
+        refused(f"--dhchap-secret {other}", "authentication failed")
+        refused(f"--dhchap-secret {own} --dhchap-ctrl-secret {other}",
+                "controller authentication failed")
+        stage.say("refused: no secret, a wrong secret, and a controller with a wrong secret")
+
+        host.connect_all(volume, f"--dhchap-secret {own}")
+        path = host.await_paths(volume, 3)
+        install(stage, own, other)
+        host.do("dmesg -c >/dev/null")
+        host.do(f"echo {other} >/sys/class/nvme/{path.controller}/dhchap_secret")
+        host.do("until dmesg | grep 'qid 0: authenticated'; do sleep 0.2; done")
+        host.do(f"write_block {host.disk(volume)} 0 B && ! dmesg | grep -i fail")
+        stage.say("connect-all authenticates three paths; a live path accepts a new secret")
+
+
+def generate(host: Host, transform: int, length: int) -> str:
+    return host.do(f"nvme gen-dhchap-key --hmac {transform} --key-length {length} --nqn {HOST_NQN}")
+
+
+def install(stage: Stage, *lines: str) -> None:
+    """Replaces the guest's secrets on all servers."""
+    cluster = stage.cluster
+    (cluster.directory.parent / SECRETS).write_text(
+        "".join(f"{HOST_NQN} {line}\n" for line in lines), encoding="utf-8")
+    sizes = cluster.log_sizes()
+    for server in cluster.servers:
+        cluster.send(server, signal.SIGHUP)
+    until("all servers read their secrets again",
+          lambda: len(cluster.logged("the secrets of 1 NVMe host", sizes)) == len(cluster.servers),
+          LIMIT)

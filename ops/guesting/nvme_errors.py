@@ -1,0 +1,90 @@
+"""The NVMe scenario in which errors must reach the guest's programs."""
+
+import pathlib
+import subprocess
+
+from attached import scenario
+from cluster import Failed, run
+from nvme_host import CLUSTER, LIMIT, Host, Publication, boot
+from stage import Stage
+
+DEVICE_MIB = 512
+
+
+@scenario(*CLUSTER, "--device-bytes", DEVICE_MIB << 20, slow=True)
+def nvme_errors(stage: Stage) -> None:
+    """a snapshot is read-only, a loss of unflushed writes fails one flush, a full cluster gives
+    ENOSPC, and a host loses its access when the volume is unpublished"""
+    with boot(stage) as host:
+        volume = host.create(stage.volume, 256, "--block-size", "4096")
+        host.connect_all(volume)
+        disk = host.disk(volume)
+        host.await_paths(volume, 3)
+        host.do(f"write_block {disk} 0 A")
+        protects_a_snapshot(host, volume, disk)
+        stage.say("a snapshot has its old data, three optimized paths, and refuses writes")
+        reports_lost_writes(stage, host, volume, disk)
+        stage.say("after a loss of unflushed writes one flush fails; flushed data is intact")
+        reports_a_full_cluster(stage, host, disk)
+        stage.say("a full cluster gives ENOSPC; writes succeed again once there is space")
+        host.unpublish(volume.name)
+        host.await_live(volume, "no path", lambda paths: not paths)
+        host.disconnect(volume)
+        host.refused(f"nvme connect {volume.addresses[0].options} --nqn {volume.subsystem}", "")
+        host.do("dmesg | grep 'is not allowed'")
+        stage.say("an unpublished volume ends its paths, and refuses new ones")
+
+
+def protects_a_snapshot(host: Host, volume: Publication, disk: str) -> None:
+    host.cluster.ashlar("snapshot", "create", f"{volume.name}@old")
+    host.do(f"write_block {disk} 0 B")
+    snapshot = host.publish(f"{volume.name}@old")
+    host.connect_all(snapshot)
+    old = host.disk(snapshot)
+    host.await_live(snapshot, "three optimized paths",
+                    lambda paths: [path.ana_state for path in paths] == ["optimized"] * 3)
+    host.do(f"[ $(blockdev --getro {old}) = 1 ] && [ $(blockdev --getss {old}) = 4096 ]")
+    # This command bypasses the kernel's own check.
+    host.refused(f"nvme write-zeroes {old} --start-block 0 --block-count 0", "Write Protected")
+    host.expect_block(old, 0, "A")
+    host.expect_block(disk, 0, "B")
+    host.disconnect(snapshot)
+
+
+def reports_lost_writes(stage: Stage, host: Host, volume: Publication, disk: str) -> None:
+    """A server treats a replaced log file like a reboot: unflushed writes may be missing."""
+    cluster = stage.cluster
+    host.do(f"dd if=/dev/urandom of={disk} bs=4096 seek=1 count=1 oflag=direct conv=notrunc")
+    cluster.freeze(*cluster.servers)  # none may react to the end of another
+    for server in cluster.servers:
+        stage.kill(server)
+        log = pathlib.Path(cluster.env["devices"][server][0], "log")
+        run("cp", log, log.with_name("copy"))
+        log.with_name("copy").replace(log)
+    cluster.restart(*cluster.servers)
+    host.await_paths(volume, 3)
+    host.expect_block(disk, 0, "B")
+    flush = f"dd if=/dev/null of={disk} conv=notrunc,fsync"
+    host.refused(flush, "No data available")  # Linux turns Write Fault into ENODATA
+    host.do(flush)
+    # The host has been told, so another path must not tell it again.
+    cluster.await_in_sync(volume.name)
+    other = next(server for server in cluster.servers if server != host.holder(volume))
+    cluster.ashlar("volume", "handover", volume.name, "--to", other)
+    host.await_paths(volume, 3, host.address(volume, other))
+    host.do(flush)
+
+
+def reports_a_full_cluster(stage: Stage, host: Host, disk: str) -> None:
+    stage.cluster.ashlar("volume", "create", "ballast", "--size", f"{2 * DEVICE_MIB}MiB")
+    filled = subprocess.run(
+        ["qemu-io", "-f", "raw", "-c", f"write -P 1 0 {2 * DEVICE_MIB}M",
+         stage.cluster.uris("ballast", "server-1")[0]],
+        capture_output=True, text=True, check=False, timeout=LIMIT)
+    if "No space left" not in filled.stdout + filled.stderr:
+        raise Failed(f"the cluster is not full: {filled.stdout}{filled.stderr}")
+    write = f"yes | dd of={disk} bs=1M seek=1 iflag=fullblock oflag=direct conv=notrunc,fsync"
+    host.refused(f"{write} count=255", "No space left on device")
+    host.expect_block(disk, 0, "B")
+    stage.cluster.ashlar("volume", "delete", "ballast", "--force")
+    host.do(f"until {write} count=8; do sleep 1; done")

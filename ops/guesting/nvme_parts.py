@@ -1,0 +1,81 @@
+"""What an NVMe guest needs beyond parts.py: Debian's programs, and an older kernel.
+
+'guest-test --fetch' downloads what CI needs. The rest is downloaded when a scenario first uses it.
+"""
+
+import dataclasses
+import pathlib
+import shutil
+import tempfile
+
+import parts
+from cluster import run
+
+DIRECTORY = parts.OPS / "target" / "guest-nvme"
+# The Debian release that has each kernel.
+KERNELS = {"6.1": "bookworm", "6.12": parts.RELEASE}
+DEFAULT_KERNEL = "6.12"
+MODULES = ("virtio_rng", "nvme_tcp")
+
+
+@dataclasses.dataclass(frozen=True)
+class Programs:
+    """Debian packages and their dependencies, unpacked into the image of a file system."""
+
+    name: str
+    packages: tuple[str, ...]
+    modules: tuple[str, ...] = ()
+
+    @property
+    def image(self) -> pathlib.Path:
+        return DIRECTORY / f"{self.name}.img"
+
+    def fetched(self) -> bool:
+        return self._stamp.exists() and self._stamp.read_text(encoding="utf-8") == self._contents
+
+    def fetch(self) -> None:
+        if self.fetched():
+            return
+        DIRECTORY.mkdir(parents=True, exist_ok=True)
+        self._stamp.unlink(missing_ok=True)
+        self.image.unlink(missing_ok=True)
+        with tempfile.TemporaryDirectory(dir=DIRECTORY) as scratch:
+            apt, root = parts.Apt(pathlib.Path(scratch, "apt")), pathlib.Path(scratch, "root")
+            apt.do("apt-get", "install", "-q", "-y", "--download-only", "--no-install-recommends",
+                   *self.packages)
+            for package in apt.directory.glob("cache/archives/*.deb"):
+                run("dpkg-deb", "-x", package, root)
+            run("mkfs.ext4", "-q", "-O", "^has_journal", "-d", root, self.image, "1G")
+        self._stamp.write_text(self._contents, encoding="utf-8")
+
+    @property
+    def _stamp(self) -> pathlib.Path:
+        return DIRECTORY / f"{self.name}.fetched"
+
+    @property
+    def _contents(self) -> str:
+        return " ".join((parts.RELEASE, *self.packages))
+
+
+BASIC = Programs("basic", ("nvme-cli", "e2fsprogs"))
+# The packages after xfsprogs are for blktests.
+EXTENDED = Programs(
+    "extended",
+    (*BASIC.packages, "fio", "xfsprogs", "bash", "coreutils", "diffutils", "findutils", "gawk",
+     "grep", "gzip", "jq", "kmod", "libc-bin", "mount", "sed", "udev", "util-linux"),
+    modules=("xfs",))
+
+
+def kernel(version: str) -> pathlib.Path:
+    """Returns the directory into which the kernel's package is unpacked."""
+    if KERNELS[version] == parts.RELEASE:
+        return pathlib.Path(parts.KEPT)
+    directory = DIRECTORY / f"linux-{version}"
+    if not directory.exists():
+        DIRECTORY.mkdir(parents=True, exist_ok=True)
+        with tempfile.TemporaryDirectory(dir=DIRECTORY) as scratch:
+            apt = parts.Apt(pathlib.Path(scratch, "apt"), KERNELS[version])
+            unpacked = pathlib.Path(scratch, "root")
+            run("dpkg-deb", "-x", apt.download(apt.image_package()), unpacked)
+            shutil.move(unpacked, directory)
+    return directory
