@@ -15,7 +15,7 @@ IO_TIMEOUT_MILLIS = 2000
 
 
 @scenario(*CLUSTER, sabotage=("the relay answers the challenge for the host",
-                              r"block 2 holds A instead of B"))
+                              r"block \d holds A instead of B"))
 def nvme(stage: Stage) -> None:
     """Linux's NVMe driver in a guest: delayed writes arrive after a failover, discovery finds three
     paths, discard and write zeroes, the lease holder is killed under ext4, and the volume grows"""

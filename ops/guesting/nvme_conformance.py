@@ -38,13 +38,18 @@ def nvme_capture(stage: Stage) -> None:
             host.do(f"dd if=/dev/urandom of={disk} bs=256k count=2 oflag=direct conv=fsync")
             host.do(f"write_block {disk} 0 A && dd if={disk} of=/dev/null bs=256k count=2"
                     f" iflag=direct && blkdiscard {disk} && nvme write-zeroes {disk} -c 7")
-            for command in ("id-ctrl", "id-ns", "ns-descs", "smart-log", "error-log", "ana-log"):
+            # Not error-log: tshark 4.0 reads 66 bytes of a 64-byte entry, and calls it malformed.
+            for command in ("id-ctrl", "id-ns", "ns-descs", "smart-log", "ana-log"):
                 host.do(f"nvme {command} {disk} >/dev/null")
             host.disconnect(volume)
+    stage.say(check_capture(capture, [address.port for address in volume.addresses]))
 
+
+def check_capture(capture: pathlib.Path, ports: list[int]) -> str:
+    """Returns a summary."""
     def tshark(*options: str) -> str:
-        ports = ",".join(str(address.port) for address in volume.addresses)
-        return str(run("tshark", "-r", capture, "-o", f"nvme-tcp.subsystem_ports:{ports}",
+        return str(run("tshark", "-r", capture, *(f"-dtcp.port=={port},nvme-tcp" for port in ports),
+                       "-o", f"nvme-tcp.subsystem_ports:{','.join(map(str, ports))}",
                        "-o", "nvme-tcp.check_hdgst:TRUE", "-o", "nvme-tcp.check_ddgst:TRUE",
                        *options))
 
@@ -59,9 +64,9 @@ def nvme_capture(stage: Stage) -> None:
     header, data = count("nvme-tcp.hdgst.status"), count("nvme-tcp.ddgst.status")
     if any(digests[BAD_DIGEST] or not digests[GOOD_DIGEST] for digests in (header, data)):
         raise Failed(f"{capture} has wrong digests, or none: {header}, {data}")
-    stage.say(", ".join(f"{types[number]} {name}" for number, name in PDU_TYPES.items()))
-    stage.say(f"none is malformed; {header[GOOD_DIGEST]} header digests and {data[GOOD_DIGEST]}"
-              " data digests are right")
+    counts = ", ".join(f"{types[number]} {name}" for number, name in PDU_TYPES.items())
+    return (f"{counts}; none is malformed; {header[GOOD_DIGEST]} header digests and"
+            f" {data[GOOD_DIGEST]} data digests are right")
 
 
 def nvme_blktests(stage: Stage) -> None:
