@@ -1,9 +1,9 @@
 package io.ashlar.dataplane.forward;
 
 import io.ashlar.common.api.Internal;
-import io.ashlar.dataplane.message.HostLosses;
 import io.ashlar.dataplane.message.PathStatus;
 import io.ashlar.dataplane.volume.AttachedVolume;
+import io.ashlar.dataplane.volume.HostLosses;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.ashlar.dataplane.forward;
 
 import io.ashlar.dataplane.message.ForwardRequest;
-import io.ashlar.dataplane.message.HostLosses;
 import io.ashlar.dataplane.message.PathStatus;
 import io.ashlar.dataplane.volume.AttachedVolume;
+import io.ashlar.dataplane.volume.HostLosses;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;

@@ -6,6 +6,7 @@ import io.ashlar.dataplane.message.Timing;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.HostPath;
+import io.ashlar.dataplane.volume.PathLosses;
 import io.ashlar.dataplane.volume.Reply;
 import io.netty.channel.EventLoop;
 import java.util.ArrayDeque;
@@ -36,7 +37,7 @@ final class PathClaim {
     private final EventLoop loop;
     private final HostPath path;
     private final Runnable endAttachment;
-    private final PathLosses losses = new PathLosses();
+    private final PathLosses losses;
     private final Queue<PendingRequests.Request<?>> queued = new ArrayDeque<>();
 
     /** The tasks that wait for the host to answer the latest challenge. */
@@ -62,6 +63,7 @@ final class PathClaim {
     PathClaim(EventLoop loop, HostPath path, Runnable endAttachment) {
         this.loop = loop;
         this.path = path;
+        this.losses = path.losses();
         this.endAttachment = endAttachment;
     }
 

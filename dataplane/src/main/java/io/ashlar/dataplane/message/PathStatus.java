@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.message;
 
 import io.ashlar.common.api.Internal;
+import io.ashlar.dataplane.volume.HostLosses;
 
 /**
  * The lease holder's view of one path of a multipath host.

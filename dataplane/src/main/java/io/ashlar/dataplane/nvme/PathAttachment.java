@@ -6,6 +6,7 @@ import io.ashlar.dataplane.nvme.protocol.AnaState;
 import io.ashlar.dataplane.nvme.protocol.Connect;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.HostPath;
+import io.ashlar.dataplane.volume.PathLosses;
 import io.ashlar.dataplane.volume.Reply;
 import io.netty.channel.EventLoop;
 import java.util.Optional;
@@ -46,6 +47,7 @@ final class PathAttachment {
     private final TargetContext context;
     private final Listener listener;
     private final Timeout timeout = new Timeout();
+    private final PathLosses losses = new PathLosses();
     private Optional<Attempt> current;
     private long sizeBytes;
     private boolean arrived;
@@ -213,6 +215,11 @@ final class PathAttachment {
         public UUID host() {
             return connect.host();
         }
+
+    @Override
+    public PathLosses losses() {
+        return losses;
+    }
 
         @Override
         public boolean isNew() {

@@ -49,8 +49,10 @@ final class NvmeAdvertisement {
 
     /** Records the address, or that there is none, unless the server's row already says so. */
     void run(Optional<HostPort> address) {
-        read(servers.get());
-        if (port.map(NvmePort::address).equals(address)) {
+        // The table may be older than the last answer, so only an answer takes the port away.
+        Optional<NvmePort> recorded = ownPort(servers.get());
+        if (recorded.map(NvmePort::address).equals(address)) {
+            port = recorded;
             pending = false;
             return;
         }
@@ -59,7 +61,7 @@ final class NvmeAdvertisement {
                     instanceof Answer.Rejected rejected) {
                 retryLater(rejected.message());
             } else if (client.ask(new Query.ListServers()) instanceof Answer.Servers found) {
-                read(found.servers());
+                port = ownPort(found.servers());
                 pending = false;
             } else {
                 retryLater("the servers cannot be listed");
@@ -76,9 +78,8 @@ final class NvmeAdvertisement {
         pending = true;
     }
 
-    private void read(List<ServerRow> rows) {
-        port =
-                rows.stream()
+    private Optional<NvmePort> ownPort(List<ServerRow> rows) {
+        return rows.stream()
                         .filter(row -> row.id().equals(self.server()))
                         .findFirst()
                         .flatMap(ServerRow::nvme);

@@ -29,6 +29,12 @@ public interface HostPath {
     boolean isNew();
 
     /**
+     * Returns the path's record of lost writes. It belongs to the connection, so that a report that
+     * is due is kept when the connection attaches again.
+     */
+    PathLosses losses();
+
+    /**
      * Asks the host to prove that it has not abandoned this path. {@code answered} runs only for an
      * answer that the host sent after this call. If the host does not answer, the front end must
      * detach. A further call replaces the callback of an unanswered one.

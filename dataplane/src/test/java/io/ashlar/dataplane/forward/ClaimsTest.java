@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.message.Timing;
 import io.ashlar.dataplane.volume.Done;
+import io.ashlar.dataplane.volume.PathLosses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,13 +47,17 @@ class ClaimsTest {
     }
 
     private ManualPath arrive(FailoverVolume.Guide guide, UUID host, boolean isNew) {
+        return arrive(guide, host, isNew, new PathLosses());
+    }
+
+    private ManualPath arrive(FailoverVolume.Guide guide, UUID host, boolean isNew, PathLosses losses) {
         Pair.Got<Route> route = new Pair.Got<>();
         guide.find(Optional.empty(), route);
         settle();
         FailoverVolume volume =
                 new FailoverVolume(
                         pair.loop, guide, new UnflushedWrites(), route.result.orElseThrow());
-        ManualPath path = new ManualPath(volume, host, isNew);
+        ManualPath path = new ManualPath(volume, host, isNew, losses);
         volume.arrive(path, path.arrival);
         settle();
         return path;
@@ -395,6 +400,21 @@ class ClaimsTest {
         settle();
 
         assertFailed(ErrorCode.LOST_UNFLUSHED, repeated);
+    }
+
+    @Test
+    void aReportThatIsDueIsKeptWhenTheConnectionAttachesAgain() {
+        ManualPath before = local();
+        loseUnflushedWrites();
+        pair.untold = false; // another host has been told
+        before.volume.detach();
+        pair.endEpoch();
+
+        ManualPath again = arrive((_, reply) -> reply.done(pair.route(true)), HOST, false, before.losses());
+        Pair.Got<Done> flush = again.flush();
+        takeClaim(again);
+
+        assertFailed(ErrorCode.LOST_UNFLUSHED, flush);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.ashlar.dataplane.forward;
 
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.HostPath;
+import io.ashlar.dataplane.volume.PathLosses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,10 +16,12 @@ final class ManualPath implements HostPath {
     final Pair.Got<Done> arrival = new Pair.Got<>();
     private final UUID host;
     private final boolean isNew;
+    private final PathLosses losses;
     private Optional<Runnable> challenge = Optional.empty();
     int challenges;
 
-    ManualPath(FailoverVolume volume, UUID host, boolean isNew) {
+    ManualPath(FailoverVolume volume, UUID host, boolean isNew, PathLosses losses) {
+        this.losses = losses;
         this.volume = volume;
         this.host = host;
         this.isNew = isNew;
@@ -27,6 +30,11 @@ final class ManualPath implements HostPath {
     @Override
     public UUID host() {
         return host;
+    }
+
+    @Override
+    public PathLosses losses() {
+        return losses;
     }
 
     @Override

@@ -48,7 +48,7 @@ final class ConnectTest {
     }
 
     private static String text(ByteBuffer data, int at, int length) {
-        return new String(data.array(), at, length, StandardCharsets.US_ASCII).trim();
+        return new String(HostPdus.bytes(data), at, length, StandardCharsets.US_ASCII).trim();
     }
 
     @Test

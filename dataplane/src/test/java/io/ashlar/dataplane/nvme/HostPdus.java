@@ -1,5 +1,7 @@
 package io.ashlar.dataplane.nvme;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +25,12 @@ public final class HostPdus {
 
     public static ByteBuffer buffer(int size) {
         return ByteBuffer.allocate(size).order(ByteOrder.LITTLE_ENDIAN);
+    }
+
+    /** Returns the array behind a result of {@link #buffer}. */
+    public static byte[] bytes(ByteBuffer buffer) {
+        assertEquals(0, buffer.arrayOffset());
+        return buffer.array();
     }
 
     public static int crc(byte[] bytes, int length) {
@@ -88,7 +96,7 @@ public final class HostPdus {
 
     /** Returns a command capsule. With data, the entry's SGL is made to describe it. */
     public byte[] capsule(ByteBuffer entry, byte[] data) {
-        ByteBuffer header = buffer(72).put(0, (byte) 4).put(8, entry.array());
+        ByteBuffer header = buffer(72).put(0, (byte) 4).put(8, bytes(entry));
         if (data.length > 0) {
             header.putInt(8 + 32, data.length).put(8 + 39, (byte) 0x01);
         }
@@ -116,13 +124,13 @@ public final class HostPdus {
                 .put(2, (byte) header.capacity())
                 .put(3, (byte) (data.length > 0 ? offset : 0))
                 .putInt(4, length);
-        ByteBuffer pdu = buffer(length).put(0, header.array()).put(offset, data);
+        ByteBuffer pdu = buffer(length).put(0, bytes(header)).put(offset, data);
         if (digests) {
-            pdu.putInt(header.capacity(), crc(header.array(), header.capacity()));
+            pdu.putInt(header.capacity(), crc(bytes(header), header.capacity()));
         }
         if (digests && data.length > 0) {
             pdu.putInt(length - 4, crc(data, data.length));
         }
-        return pdu.array();
+        return bytes(pdu);
     }
 }

@@ -55,11 +55,11 @@ public final class RawQueue implements AutoCloseable {
 
     public ByteBuffer pdu() throws IOException {
         ByteBuffer common = HostPdus.buffer(8);
-        in.readFully(common.array());
-        ByteBuffer pdu = HostPdus.buffer(common.getInt(4)).put(0, common.array());
-        in.readFully(pdu.array(), 8, pdu.capacity() - 8);
+        in.readFully(HostPdus.bytes(common));
+        ByteBuffer pdu = HostPdus.buffer(common.getInt(4)).put(0, HostPdus.bytes(common));
+        in.readFully(HostPdus.bytes(pdu), 8, pdu.capacity() - 8);
         if (digests && pdu.get(0) > 3) {
-            assertEquals(HostPdus.crc(pdu.array(), 24), pdu.getInt(24), "the header digest");
+            assertEquals(HostPdus.crc(HostPdus.bytes(pdu), 24), pdu.getInt(24), "the header digest");
         }
         return pdu;
     }
@@ -70,10 +70,10 @@ public final class RawQueue implements AutoCloseable {
         if (pdu.get(0) == 7) {
             data =
                     HostPdus.buffer(pdu.getInt(16))
-                            .put(0, pdu.array(), pdu.get(3) & 0xff, pdu.getInt(16));
+                            .put(0, HostPdus.bytes(pdu), pdu.get(3) & 0xff, pdu.getInt(16));
             if (digests) {
                 assertEquals(
-                        HostPdus.crc(data.array(), data.capacity()),
+                        HostPdus.crc(HostPdus.bytes(data), data.capacity()),
                         pdu.getInt(pdu.capacity() - 4));
             }
             pdu = pdu();

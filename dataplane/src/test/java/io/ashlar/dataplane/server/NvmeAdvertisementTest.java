@@ -59,6 +59,17 @@ class NvmeAdvertisementTest implements MetadataClient {
     public void close() {}
 
     @Test
+    void anOutdatedTableDoesNotTakeThePortAway() {
+        NvmeAdvertisement outdated = new NvmeAdvertisement(this, SELF, List::of);
+        outdated.run(Optional.of(ADDRESS));
+
+        supported = false;
+        outdated.run(Optional.of(ADDRESS));
+
+        assertEquals(Optional.of(ADDRESS), outdated.port().map(port -> port.address()));
+    }
+
+    @Test
     void aServerWithoutNvmeSendsNothing() {
         advertisement.run(Optional.empty());
         assertEquals(0, submitted);

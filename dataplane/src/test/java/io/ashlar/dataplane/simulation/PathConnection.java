@@ -3,6 +3,7 @@ package io.ashlar.dataplane.simulation;
 import io.ashlar.dataplane.forward.FailoverVolume;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.HostPath;
+import io.ashlar.dataplane.volume.PathLosses;
 import io.ashlar.dataplane.volume.Reply;
 import java.util.UUID;
 
@@ -30,6 +31,7 @@ final class PathConnection extends ClientConnection implements HostPath {
     private State state = State.NO_ROUTE;
 
     // The server's end.
+    private final PathLosses losses = new PathLosses();
     private boolean isNew = true;
     private long challenges;
     private long answered;
@@ -88,6 +90,11 @@ final class PathConnection extends ClientConnection implements HostPath {
     @Override
     public UUID host() {
         return new UUID(0, host.number());
+    }
+
+    @Override
+    public PathLosses losses() {
+        return losses;
     }
 
     @Override

@@ -63,12 +63,15 @@ public final class BackupRestore {
 
     /**
      * Restores to a volume. If it creates the volume and then fails, it deletes the volume again.
+     *
+     * @param blockSize the logical block size, instead of the one that the backup records
      */
     public RestoreReport toVolume(
-            String name, Optional<OverwritePolicy> overwrite, VolumePolicy policy) {
+            String name, Optional<OverwritePolicy> overwrite, VolumePolicy policy, Optional<Integer> blockSize) {
+        int blockBytes = blockSize.orElseGet(() -> backups.blockBytes(backup));
         Optional<VolumeView> existing = find(name);
         if (existing.isEmpty()) {
-            create(name, policy);
+            create(name, policy, blockBytes);
             new NewVolumeGuard(name, () -> delete(name), errors).fill(() -> write(name, false));
             return report(name, Optional.empty());
         }
@@ -78,7 +81,7 @@ public final class BackupRestore {
                                 ErrorCode.ALREADY_EXISTS,
                                 "volume '%s' exists: name another with --to, or add --overwrite to replace its content"
                                         .formatted(name)));
-        checkFit(existing.get(), policy.key().isPresent());
+        checkFit(existing.get(), policy.key().isPresent(), blockBytes);
         if (policy.hasMirrorRules() && !policy.sameMirrorRules(existing.get().volume().policy())) {
             throw new StorageException(
                     ErrorCode.INVALID,
@@ -103,7 +106,7 @@ public final class BackupRestore {
                 : Optional.empty();
     }
 
-    private void checkFit(VolumeView existing, boolean encrypted) {
+    private void checkFit(VolumeView existing, boolean encrypted, int blockBytes) {
         String name = existing.volume().name();
         if ((backup.encrypted() || encrypted) && existing.volume().policy().key().isEmpty()) {
             throw new StorageException(
@@ -111,11 +114,10 @@ public final class BackupRestore {
                     "volume '%s' is not encrypted: restore to a new one, with --master-key FILE"
                             .formatted(name));
         }
-        int blockBytes = backups.blockBytes(backup);
         if (existing.volume().blockBytes() != blockBytes) {
             throw new StorageException(
                     ErrorCode.INVALID,
-                    "the backup has %d-byte blocks, but volume '%s' has %d-byte blocks: restore to a new one"
+                    "the backup has %d-byte blocks, but volume '%s' has %d-byte blocks: restore to a new one, or override the size with --block-size"
                             .formatted(blockBytes, name, existing.volume().blockBytes()));
         }
         if (existing.volume().sizeBytes() < backup.size()) {
@@ -139,7 +141,7 @@ public final class BackupRestore {
         }
     }
 
-    private void create(String name, VolumePolicy policy) {
+    private void create(String name, VolumePolicy policy, int blockBytes) {
         if (backup.encrypted() && policy.key().isEmpty()) {
             throw new StorageException(
                     ErrorCode.INVALID,
@@ -147,7 +149,7 @@ public final class BackupRestore {
                             .formatted(backup.volume()));
         }
         new VolumeCreation(cluster)
-                .create(name, backup.size(), 0, policy, backups.blockBytes(backup));
+                .create(name, backup.size(), 0, policy, blockBytes);
     }
 
     private void write(String name, boolean zeroFirst) {

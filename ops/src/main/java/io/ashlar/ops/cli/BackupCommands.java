@@ -174,6 +174,12 @@ final class BackupCommands {
                                     "Restores damaged blocks as zeros and lists them. The exit code is 1 if there are any.")
                     boolean skipUnreadable,
             @Option(
+                            names = "--block-size",
+                            paramLabel = "BYTES",
+                            description =
+                                    "The logical block size that NVMe hosts see, 512 or 4096 (default: that of the backed-up volume).")
+                    Optional<Integer> blockSize,
+            @Option(
                             names = "--mirrors",
                             defaultValue = "3",
                             paramLabel = "N",
@@ -215,7 +221,7 @@ final class BackupCommands {
                             : restore.toVolume(
                                     to.orElse(backup.volume()),
                                     Optional.of(guards.policy()).filter(_ -> overwrite),
-                                    policy);
+                                    policy, blockSize);
                 },
                 report ->
                         Optional.of(

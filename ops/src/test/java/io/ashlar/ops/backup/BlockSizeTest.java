@@ -37,6 +37,7 @@ class BlockSizeTest {
 
     private final ModelBackups model = new ModelBackups();
     private final List<Command> submitted = new ArrayList<>();
+    private Optional<Integer> blockSize = Optional.empty();
 
     @BeforeEach
     void aBackupWithLargeBlocks() {
@@ -89,7 +90,14 @@ class BlockSizeTest {
                         _ -> {});
         Optional<OverwritePolicy> overwrite = Optional.of(new OverwritePolicy(true, false));
         return assertThrows(
-                StorageException.class, () -> restore.toVolume("db", overwrite, POLICY));
+                StorageException.class, () -> restore.toVolume("db", overwrite, POLICY, blockSize));
+    }
+
+    @Test
+    void theUserCanOverrideIt() {
+        blockSize = Optional.of(512);
+        assertEquals(ErrorCode.NO_SPACE, failedRestore(List.of()).code());
+        assertEquals(512, ((Command.CreateVolume) submitted.getFirst()).blockBytes());
     }
 
     @Test

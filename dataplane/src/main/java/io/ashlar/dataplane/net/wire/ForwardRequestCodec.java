@@ -3,9 +3,9 @@ package io.ashlar.dataplane.net.wire;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.message.ForwardRequest;
-import io.ashlar.dataplane.message.HostLosses;
 import io.ashlar.dataplane.message.RaggedBytes;
 import io.ashlar.dataplane.message.ToHolder;
+import io.ashlar.dataplane.volume.HostLosses;
 import java.util.UUID;
 
 /** Encodes and decodes forwarded client requests (wire.md, "Forwarding"). */

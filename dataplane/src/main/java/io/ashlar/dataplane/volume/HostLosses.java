@@ -1,4 +1,4 @@
-package io.ashlar.dataplane.message;
+package io.ashlar.dataplane.volume;
 
 import io.ashlar.common.api.Internal;
 

@@ -1,38 +1,39 @@
-package io.ashlar.dataplane.forward;
+package io.ashlar.dataplane.volume;
 
-import io.ashlar.dataplane.message.HostLosses;
+import io.ashlar.common.api.Internal;
 
 /**
  * Decides whether a flush on one path of a multipath host must report lost writes (protocol.md,
  * P5). Every path reports a loss once, until the host is known to have received one of the reports.
  * Not thread-safe.
  */
-final class PathLosses {
+@Internal
+public final class PathLosses {
 
     private HostLosses known = HostLosses.NONE;
     private long reportedHere;
 
-    HostLosses known() {
+    public HostLosses known() {
         return known;
     }
 
     /** Adds the knowledge of the host's other paths. */
-    void learn(HostLosses others) {
+    public void learn(HostLosses others) {
         known = known.merge(others);
     }
 
     /** Records that the host must be told of this loss. */
-    void due(long loss) {
+    public void due(long loss) {
         learn(new HostLosses(loss, 0));
     }
 
     /** Records that the host has received a report of this loss. */
-    void told(long loss) {
+    public void told(long loss) {
         learn(new HostLosses(loss, loss));
     }
 
     /** Returns the loss that a completed flush must report, or 0. It then counts as reported. */
-    long report() {
+    public long report() {
         if (known.due() <= Math.max(known.told(), reportedHere)) {
             return 0;
         }
