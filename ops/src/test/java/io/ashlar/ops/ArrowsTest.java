@@ -67,6 +67,15 @@ class ArrowsTest {
                             "io.ashlar.dataplane..");
 
     @ArchTest
+    static final ArchRule theInitiatorSharesNoCodeWithTheTarget =
+            noClasses()
+                    .that()
+                    .resideInAPackage("io.ashlar.ops.nvmeclient..")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage("io.ashlar.dataplane..");
+
+    @ArchTest
     static final ArchRule actionsKnowNoneOfTheirCallers =
             noClasses()
                     .that()
