@@ -1,45 +1,60 @@
 package io.ashlar.ops.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.cli.image.ImageTransfer;
 import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.load.BlockClient;
+import io.ashlar.ops.load.LoadGenerator;
+import io.ashlar.ops.load.NvmeBlockClient;
+import io.ashlar.ops.load.Workload;
+import io.ashlar.ops.nvmeclient.Controller;
+import io.ashlar.ops.nvmeclient.HostOptions;
+import io.ashlar.ops.nvmeclient.Initiator;
 import io.ashlar.ops.report.BenchReport;
 import io.ashlar.ops.tool.Tool;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code ashlar bench}: runs a fixed set of short fio workloads against a volume over NBD. */
+/** {@code ashlar bench}: runs a fixed set of short workloads against a volume. */
 @Command(
         name = "bench",
         description =
-                "Runs a short fio benchmark on a volume. It only reads unless "
-                        + "--write is given.")
+                "Runs a short benchmark on a volume, with fio over NBD by default. It only reads "
+                        + "unless --write is given.")
 final class BenchCommand implements Runnable {
 
     private static final Tool FIO = new Tool("fio", "fio").endingWithUs();
 
-    /** The parameters of one fio job. */
-    private record Workload(String name, String pattern, String size, int depth, boolean writes) {}
+    private static final double[] PERCENTILES = {1, 50, 90, 99, 99.9, 99.99};
 
-    private static final List<Workload> WORKLOADS =
+    private record Job(String name, boolean random, int bytes, int depth, boolean writes) {}
+
+    private static final List<Job> JOBS =
             List.of(
-                    new Workload("4 KiB random read, depth 1", "randread", "4k", 1, false),
-                    new Workload("4 KiB random read, depth 32", "randread", "4k", 32, false),
-                    new Workload("1 MiB read, depth 8", "read", "1M", 8, false),
-                    new Workload("4 KiB random write, depth 1", "randwrite", "4k", 1, true),
-                    new Workload("4 KiB random write, depth 32", "randwrite", "4k", 32, true),
-                    new Workload("1 MiB write, depth 8", "write", "1M", 8, true));
+                    new Job("4 KiB random read, depth 1", true, 4096, 1, false),
+                    new Job("4 KiB random read, depth 32", true, 4096, 32, false),
+                    new Job("1 MiB read, depth 8", false, 1 << 20, 8, false),
+                    new Job("4 KiB random write, depth 1", true, 4096, 1, true),
+                    new Job("4 KiB random write, depth 32", true, 4096, 32, true),
+                    new Job("1 MiB write, depth 8", false, 1 << 20, 8, true));
 
     private final Session session;
     private final PrintWriter progress;
@@ -59,6 +74,14 @@ final class BenchCommand implements Runnable {
             description = "The duration of each test (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
+    @Option(
+            names = "--nvme-host",
+            paramLabel = "NQN",
+            description =
+                    "Uses NVMe/TCP and a built-in initiator instead, as this host. The volume must "
+                            + "be published to it.")
+    private Optional<String> nvmeHost = Optional.empty();
+
     BenchCommand(Session session, PrintWriter progress) {
         this.session = session;
         this.progress = progress;
@@ -67,30 +90,78 @@ final class BenchCommand implements Runnable {
     @Override
     public void run() {
         VolumeView view = session.ask(new Query.ShowVolume(volume), Answer.Volume.class).view();
+        session.print(nvmeHost.map(host -> overNvme(view, host)).orElseGet(() -> overNbd(view)));
+    }
+
+    private BenchReport overNbd(VolumeView view) {
         List<ServerRow> servers =
                 session.ask(new Query.ListServers(), Answer.Servers.class).servers();
         String uri = ImageTransfer.uri(view, servers);
-        List<BenchReport.Load> loads = new ArrayList<>();
-        for (Workload workload : WORKLOADS) {
-            if (write || !workload.writes()) {
-                progress.println(workload.name() + " for " + seconds + " s");
-                progress.flush();
-                loads.add(measure(uri, workload));
-            }
-        }
-        session.print(new BenchReport(volume, uri, loads));
+        return measureAll(uri, job -> measureWithFio(uri, job));
     }
 
-    private BenchReport.Load measure(String uri, Workload workload) {
-        JsonNode job =
+    private BenchReport overNvme(VolumeView view, String host) {
+        Answer.Subsystem subsystem = subsystem(view, host);
+        String nqn = subsystem.nqn().toString();
+        List<HostPort> addresses = subsystem.ports().stream().map(NvmePort::address).toList();
+        try (Initiator initiator = new Initiator(HostOptions.of(host))) {
+            Controller path = initiator.connectToBest(addresses, nqn);
+            BlockClient client = new NvmeBlockClient(initiator.loop(), path);
+            return measureAll(
+                    "nvme+tcp://" + path.address() + "/" + nqn,
+                    job -> measure(client, path.namespace().bytes(), job));
+        }
+    }
+
+    private Answer.Subsystem subsystem(VolumeView view, String host) {
+        for (Answer.Subsystem each :
+                session.ask(new Query.ListSubsystems(host), Answer.Subsystems.class).subsystems()) {
+            if (each.nqn().volume().equals(view.volume().id()) && each.nqn().snapshot().isEmpty()) {
+                return each;
+            }
+        }
+        throw new StorageException(
+                ErrorCode.NOT_FOUND,
+                "volume '%s' is not published to %s; run 'ashlar volume publish' first"
+                        .formatted(volume, host));
+    }
+
+    private BenchReport measureAll(String uri, Function<Job, BenchReport.Load> measure) {
+        List<BenchReport.Load> loads = new ArrayList<>();
+        for (Job job : JOBS) {
+            if (write || !job.writes()) {
+                progress.println(job.name() + " for " + seconds + " s");
+                progress.flush();
+                loads.add(measure.apply(job));
+            }
+        }
+        return new BenchReport(volume, uri, loads);
+    }
+
+    private BenchReport.Load measure(BlockClient client, long bytes, Job job) {
+        Workload workload =
+                new Workload(job.random(), job.writes() ? 0 : 100, job.bytes(), job.depth(), 0);
+        LoadGenerator.Result result =
+                LoadGenerator.run(client, workload, bytes, Duration.ofSeconds(seconds));
+        SortedMap<Double, Double> microseconds = new TreeMap<>();
+        for (double percentile : PERCENTILES) {
+            microseconds.put(percentile, result.latencies().microseconds(percentile));
+        }
+        return new BenchReport.Load(
+                job.name(), result.iops(), result.iops() * job.bytes() / (1 << 20), microseconds);
+    }
+
+    private BenchReport.Load measureWithFio(String uri, Job job) {
+        String direction = job.writes() ? "write" : "read";
+        JsonNode result =
                 FIO.json(
                                 "--name=bench",
                                 "--ioengine=nbd",
                                 "--thread",
                                 "--uri=" + uri,
-                                "--rw=" + workload.pattern(),
-                                "--bs=" + workload.size(),
-                                "--iodepth=" + workload.depth(),
+                                "--rw=" + (job.random() ? "rand" : "") + direction,
+                                "--bs=" + job.bytes(),
+                                "--iodepth=" + job.depth(),
                                 "--time_based",
                                 "--runtime=" + seconds,
                                 "--randrepeat=0",
@@ -98,9 +169,9 @@ final class BenchCommand implements Runnable {
                                 "--output-format=json")
                         .get("jobs")
                         .get(0);
-        JsonNode side = job.get(workload.writes() ? "write" : "read");
+        JsonNode side = result.get(direction);
         return new BenchReport.Load(
-                workload.name(),
+                job.name(),
                 side.get("iops").asDouble(),
                 side.get("bw").asDouble() / 1024,
                 microseconds(side.get("clat_ns").get("percentile")));
@@ -112,7 +183,7 @@ final class BenchCommand implements Runnable {
      */
     static SortedMap<Double, Double> microseconds(JsonNode percentiles) {
         SortedMap<Double, Double> microseconds = new TreeMap<>();
-        for (double percentile : new double[] {1, 50, 90, 99, 99.9, 99.99}) {
+        for (double percentile : PERCENTILES) {
             JsonNode nanos = percentiles.get(String.format(Locale.ROOT, "%.6f", percentile));
             if (nanos != null) {
                 microseconds.put(percentile, nanos.asDouble() / 1000);

@@ -7,7 +7,7 @@ import java.util.SortedMap;
  * The results of a short benchmark.
  *
  * @param volume the volume's name
- * @param uri the NBD URI that was used
+ * @param uri the NBD URI that was used, or {@code nvme+tcp://ADDRESS/SUBSYSTEM}
  * @param loads one entry per workload
  */
 public record BenchReport(String volume, String uri, List<Load> loads) implements Report {
