@@ -130,7 +130,7 @@ final class LocalCluster implements AutoCloseable {
     /** Restarts killed processes, resumes frozen ones, and deletes all volumes. */
     void restore() {
         List.copyOf(paused).forEach(this::resume);
-        control(directory, "start");
+        startStopped();
         if (metadata.ask(new Query.ListVolumes(false, VolumeSelection.ALL, /* retained= */ true))
                 instanceof Answer.Volumes(var volumes, _, _)) {
             for (VolumeRow volume : volumes) {
@@ -141,6 +141,11 @@ final class LocalCluster implements AutoCloseable {
                         answer -> answer instanceof Answer.Done);
             }
         }
+    }
+
+    /** Starts all processes that are not running. */
+    void startStopped() {
+        control(directory, "start");
     }
 
     void restart(String process) {
@@ -331,6 +336,11 @@ final class LocalCluster implements AutoCloseable {
     HostPort nbd(String server) {
         URI uri = URI.create(uri(server, ""));
         return new HostPort(uri.getHost(), uri.getPort());
+    }
+
+    /** Returns a server's NVMe address. The cluster must have been started with {@code --nvme}. */
+    HostPort nvme(String server) {
+        return HostPort.parse(layout.get("nvme").get(server).asText());
     }
 
     /** Attaches a client to a volume or snapshot through one server, without failover. */
