@@ -4,14 +4,18 @@ import random
 import time
 from collections.abc import Callable
 
+from .cluster import SERVERS
 from .connection import Connection, any_server
 from .content import MIB, SECTOR
 from .errors import Unavailable, Violation
 from .journal import Journal
+from .nvme_host import NvmeHost
 from .volume import Change, Volume
 
 CHANGES = {"write": 6, "zero": 1, "trim": 1, "write of zeros": 1}  # with their weights
 REQUESTS = [*CHANGES, "fua", "flush", "read", "block status"]
+
+Link = Connection | NvmeHost
 
 
 class Client:
@@ -21,7 +25,7 @@ class Client:
                  export: str | None = None) -> None:
         self.volume, self._journal, self._rng = volume, journal, rng
         self._export = export or volume.name
-        self._connections: list[Connection] = []
+        self._connections: list[Link] = []
         self.batches = 0
 
     def __enter__(self) -> "Client":
@@ -32,10 +36,12 @@ class Client:
 
     def attach(self, server: str | None = None, timeout: float = 60) -> None:
         self.detach()
-        for _ in range(1 if server else self._rng.choice([1, 1, 2])):
-            least = self.volume.size
-            connection = Connection([server] if server else any_server(self._rng), self._export,
-                                    timeout)
+        subsystem = self.volume.subsystem
+        for _ in range(1 if server or subsystem else self._rng.choice([1, 1, 2])):
+            least, servers = self.volume.size, [server] if server else any_server(self._rng)
+            connection: Link = (
+                NvmeHost(servers, self.volume.name, subsystem, self._journal, self._rng, timeout)
+                if subsystem else Connection(servers, self._export, timeout))
             self._connections.append(connection)
             if not least <= connection.size <= self.volume.image.size:
                 raise Violation(f"{connection.name} has {connection.size} bytes, not {least}")
@@ -69,10 +75,11 @@ class Client:
             raise Unavailable(f"{connection.name}: no space")
 
     def flush(self) -> None:
-        """Flushes twice if the first one reports a loss."""
+        """Flushes again after a report of a loss. Each NVMe path may report it once."""
         connection = self._connection()
-        if not self._flush(connection) and not self._flush(connection):
-            raise Unavailable(f"{connection.name}: two flushes failed")
+        attempts = 1 + (len(SERVERS) if self.volume.subsystem else 1)
+        if not any(self._flush(connection) for _ in range(attempts)):
+            raise Unavailable(f"{connection.name}: {attempts} flushes failed")
 
     def read_everything(self) -> None:
         connection = self._connection()
@@ -81,7 +88,7 @@ class Client:
             self._read(connection, everything[start:start + MIB // SECTOR])
         self._block_status(connection, everything)
 
-    def _connection(self) -> Connection:
+    def _connection(self) -> Link:
         if not self._connections:
             self.attach()
         return self._rng.choice(self._connections)
@@ -103,11 +110,12 @@ class Client:
             for _ in range(rng.randrange(1, 8) if kind == "small" else 1):
                 new = self._place(connection, 32 << 10 if kind == "small" else 2 * MIB)
                 if all(new.stop <= old.start or old.stop <= new.start for _, old, _ in batch):
-                    batch.append((rng.choices(list(CHANGES), list(CHANGES.values()))[0], new,
-                                  rng.random() < 0.03))
+                    change = rng.choices(list(CHANGES), list(CHANGES.values()))[0]
+                    has_fua = change != "trim" or not self.volume.subsystem
+                    batch.append((change, new, rng.random() < 0.03 and has_fua))
             self._change(connection, batch)
 
-    def _place(self, connection: Connection, longest: int) -> range:
+    def _place(self, connection: Link, longest: int) -> range:
         """Picks a random range, biased to extent and volume ends. Half are block-aligned."""
         rng, end = self._rng, connection.size // SECTOR
         count = min(end, round((longest // SECTOR) ** rng.random()))
@@ -118,7 +126,7 @@ class Client:
         start = max(0, min(start, end - count))
         return range(start, start + count)
 
-    def _change(self, connection: Connection, batch: list[tuple[str, range, bool]]) -> bool:
+    def _change(self, connection: Link, batch: list[tuple[str, range, bool]]) -> bool:
         """Sends disjoint changes concurrently. Returns False if any fails with ENOSPC."""
         changes = [self.volume.request(*wanted) for wanted in batch]
         errors: dict[Change, str | None] = {}
@@ -144,7 +152,7 @@ class Client:
         self.batches += 1
         return not any(errors.values())
 
-    def _flush(self, connection: Connection) -> bool:
+    def _flush(self, connection: Link) -> bool:
         error: str | None = "no reply"
         try:
             error = connection.flush()
@@ -158,11 +166,13 @@ class Client:
             self._journal.count("requests", "flush")
         return not error
 
-    def _read(self, connection: Connection, sectors: range) -> None:
+    def _read(self, connection: Link, sectors: range) -> None:
         self._observe(connection.name, sectors, connection.read(sectors))
         self._journal.count("requests", "read")
 
-    def _block_status(self, connection: Connection, sectors: range) -> None:
+    def _block_status(self, connection: Link, sectors: range) -> None:
+        if isinstance(connection, NvmeHost):  # NVMe has no such request
+            return
         for zeros in connection.zero_ranges(sectors):
             self._observe(f"{connection.name} (block status)", zeros, bytes(len(zeros) * SECTOR))
         self._journal.count("requests", "block status")

@@ -21,7 +21,7 @@ DEVICE_CLASS = "ssd"
 
 
 def port(machine: str) -> int:
-    """Fixed, because the run has its own network namespace. NBD listens on the next one."""
+    """Fixed, because the run has its own network namespace. NBD and NVMe use the next two."""
     return 20000 + 10 * [*DAEMONS, DUPLICATE].index(machine)
 
 
@@ -64,6 +64,7 @@ class Cluster:
                      "--device-class", DEVICE_CLASS,
                      "--peer", f"127.0.0.1:{port(machine)}",
                      "--nbd", f"127.0.0.1:{port(machine) + 1}",
+                     "--nvme", f"127.0.0.1:{port(machine) + 2}",
                      "--master-key", str(self.key_files[0])]
         self._ready_file(machine).unlink(missing_ok=True)
         self._processes[machine] = self.spawn(

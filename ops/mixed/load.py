@@ -28,6 +28,10 @@ def step(run: Callable[["Step"], None]) -> Callable[["Step"], None]:
     return run
 
 
+def _without_nvme(volumes: list[Volume]) -> list[Volume]:
+    return [volume for volume in volumes if not volume.subsystem]
+
+
 @dataclasses.dataclass
 class Step:
     world: World
@@ -67,13 +71,15 @@ class Step:
         self.balance_volumes()
 
     def balance_volumes(self) -> None:
-        """Keeps the number of volumes within bounds, deleting the oldest first."""
+        """Keeps the number of volumes within bounds, deleting the oldest first. The first volume
+        is published to the NVMe host, and is never deleted."""
         world = self.world
         volumes = world.shared_volumes()
         world.threads.run_all(
             [functools.partial(operations.delete, self.task(), volume)
-             for volume in volumes[:-MOST_VOLUMES]]
-            + [functools.partial(operations.create, self.task(), encrypted=bool(index % 2))
+             for volume in _without_nvme(volumes)[:max(0, len(volumes) - MOST_VOLUMES)]]
+            + [functools.partial(operations.create, self.task(), encrypted=bool(index % 2),
+                                 nvme=index == 0)
                for index in range(len(volumes), FEWEST_VOLUMES)])
 
     def _plan(self) -> tuple[list[tuple[str, list[Volume]]], list[Volume]]:
@@ -84,9 +90,13 @@ class Step:
         attached = []
         while len(plan) < OPERATIONS_AT_ONCE and self.operations.peek() not in plan:
             name = self.operations.draw()
-            plan[name] = [free.pop() for _ in range(OPERATIONS[name].volumes)]
+            # Exclusive operations delete their volume, or write to it over NBD.
+            suitable = _without_nvme(free) if OPERATIONS[name].exclusive else free
+            plan[name] = suitable[::-1][:OPERATIONS[name].volumes]
+            free = [volume for volume in free if volume not in plan[name]]
             if not OPERATIONS[name].exclusive:
                 attached += plan[name]
+        free.sort(key=lambda volume: not volume.subsystem)  # the NVMe host is always busy
         attached += free[:max(1, 3 - len(attached))]  # the others stay idle
         self.world.journal.note("  with " + ", ".join(
             " ".join([name, *(volume.name for volume in volumes)])

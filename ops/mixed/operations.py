@@ -18,6 +18,7 @@ from .connection import Connection, any_server
 from .content import MIB, SECTOR
 from .errors import Unavailable, Violation
 from .image import Image, check_diff
+from .nvme_path import HOST_NQN
 from .task import Task
 from .volume import Change, Volume
 
@@ -47,7 +48,8 @@ def operation(volumes: int = 1, exclusive: bool = False) -> Callable[[F], F]:
 
 
 @operation(volumes=0)
-def create(task: Task, encrypted: bool = False, on_one_server: bool = False) -> Volume:
+def create(task: Task, encrypted: bool = False, on_one_server: bool = False,
+           nvme: bool = False) -> Volume:
     """Two mirrors or more by default, so that one rolled-back server loses nothing."""
     name, size = task.name("v"), MIB + _random_size(task, 3)
     task.command("volume", "create", name, "--size", size,
@@ -55,6 +57,8 @@ def create(task: Task, encrypted: bool = False, on_one_server: bool = False) -> 
                  "--mirrors", 1 if on_one_server else task.rng.choice([2, 3]),
                  *_master_key(task, encrypted), done_if="ALREADY_EXISTS")
     volume = task.add(name, Image(size), encrypted)
+    if nvme:
+        volume.subsystem = task.command("volume", "publish", name, "--host", HOST_NQN)["subsystem"]
     task.write(volume)
     return volume
 

@@ -40,7 +40,8 @@ def run(world: World, seed: int, minutes: float, step_names: Sequence[str],
     checks.check_devices(world)
     expected = {"steps": sorted(steps.drawn) if partial else step_names,
                 "operations": sorted(operations.drawn) if partial else operation_names,
-                "requests": ["write", "flush", "read"] if partial else REQUESTS}
+                "requests": ["write", "flush", "read"] if partial else REQUESTS,
+                "outcomes": ["NVMe commands completed"]}
     missed = [name for group, names in expected.items() for name in names
               if not world.journal.counts[group, name]]
     if missed:

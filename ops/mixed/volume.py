@@ -36,6 +36,7 @@ class Volume:
 
     def __init__(self, name: str, image: Image, encrypted: bool = False) -> None:
         self.name, self.encrypted = name, encrypted
+        self.subsystem: str | None = None  # if set, clients reach the volume only over NVMe
         self.image = image  # has the new size as soon as growth is requested
         self.size = image.size  # changes when growth is confirmed
         self.snapshots: dict[str, Image] = {}  # oldest first
