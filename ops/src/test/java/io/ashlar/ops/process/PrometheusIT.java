@@ -57,6 +57,7 @@ class PrometheusIT {
                                 "prometheus",
                                 List.of(
                                         "--metrics",
+                                        "--nvme",
                                         "--runners",
                                         "1",
                                         "--device-bytes",
