@@ -15,7 +15,8 @@ import java.util.Optional;
  *     port of its own; 0 for none
  * @param secrets decides which hosts must authenticate
  */
-public record NvmeConfig(HostPort listen, Optional<HostPort> advertised, int discoveryPort, HostSecrets secrets) {
+public record NvmeConfig(
+        HostPort listen, Optional<HostPort> advertised, int discoveryPort, HostSecrets secrets) {
 
     /** The port that is registered for NVMe over TCP. */
     public static final int PORT = 4420;

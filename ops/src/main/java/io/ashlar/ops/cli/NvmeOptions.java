@@ -66,7 +66,9 @@ final class NvmeOptions {
                         address,
                         advertised.map(text -> address(text, address.port())),
                         discoveryPort.orElse(NvmeConfig.defaultDiscoveryPort(address)),
-                        secrets.<HostSecrets>map(file -> SecretsFile.open(file, requireAuthentication)).orElse(HostSecrets.NONE)));
+                        secrets.<HostSecrets>map(
+                                        file -> SecretsFile.open(file, requireAuthentication))
+                                .orElse(HostSecrets.NONE)));
     }
 
     /** An IPv6 address needs brackets only if a port follows. */

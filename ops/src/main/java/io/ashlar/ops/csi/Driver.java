@@ -141,7 +141,8 @@ public final class Driver implements AutoCloseable {
                                         new NvmeDisks(
                                                         NvmeHost.local(id),
                                                         new NvmeNotes(options.notes()),
-                                                        new NvmePublications(cluster, id)::addresses,
+                                                        new NvmePublications(cluster, id)
+                                                                ::addresses,
                                                         NvmeDisks.DEVICE_TIMEOUT)
                                                 .startRepairs();
                             });

@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Linux's NVMe over TCP host, controlled through {@code /dev/nvme-fabrics} and sysfs. The kernel may
- * remove a controller at any time, so a file that has disappeared is no error. Thread-safe.
+ * Linux's NVMe over TCP host, controlled through {@code /dev/nvme-fabrics} and sysfs. The kernel
+ * may remove a controller at any time, so a file that has disappeared is no error. Thread-safe.
  */
 final class NvmeHost {
 

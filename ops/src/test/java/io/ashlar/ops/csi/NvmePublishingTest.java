@@ -52,7 +52,8 @@ class NvmePublishingTest {
                         Optional.of(new Capability.Block()),
                         Optional.empty(),
                         Optional.of(new Capability.Access(AccessMode.SINGLE_NODE_WRITER)));
-        byte[] request = Messages.encode(new Publish(volume, node, Optional.of(alone), false, Map.of()));
+        byte[] request =
+                Messages.encode(new Publish(volume, node, Optional.of(alone), false, Map.of()));
         byte[] response = methods.call("csi.v1.Controller/ControllerPublishVolume", request);
         return Messages.decode(Published.class, response).context();
     }

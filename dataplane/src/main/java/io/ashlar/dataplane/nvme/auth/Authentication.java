@@ -10,9 +10,13 @@ public interface Authentication {
     enum State {
         /** The host has not yet proved its identity; all other commands must be refused. */
         IN_PROGRESS,
-        /** The host has proved its identity. A re-authentication keeps this state until it fails. */
+        /**
+         * The host has proved its identity. A re-authentication keeps this state until it fails.
+         */
         SUCCEEDED,
-        /** Final: the host has fetched the failure message or sent its own. Close the connection. */
+        /**
+         * Final: the host has fetched the failure message or sent its own. Close the connection.
+         */
         FAILED
     }
 

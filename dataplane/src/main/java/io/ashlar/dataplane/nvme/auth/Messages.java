@@ -101,7 +101,11 @@ final class Messages {
     }
 
     static byte[] challenge(
-            int transaction, HashFunction hash, int group, Challenge challenge, byte[] publicValue) {
+            int transaction,
+            HashFunction hash,
+            int group,
+            Challenge challenge,
+            byte[] publicValue) {
         return start(CHALLENGE, transaction, CHAP_HEADER_BYTES + hash.bytes() + publicValue.length)
                 .put(6, (byte) hash.bytes())
                 .put(8, (byte) hash.id())

@@ -19,7 +19,8 @@ import java.util.zip.CRC32;
 final class Secret {
 
     private static final Pattern FORM =
-            Pattern.compile("DHHC-1:0([0-3]):([A-Za-z0-9+/]{48}|[A-Za-z0-9+/]{70}==|[A-Za-z0-9+/]{91}=):");
+            Pattern.compile(
+                    "DHHC-1:0([0-3]):([A-Za-z0-9+/]{48}|[A-Za-z0-9+/]{70}==|[A-Za-z0-9+/]{91}=):");
     private static final byte[] TRANSFORM_LABEL = "NVMe-over-Fabrics".getBytes(UTF_8);
 
     private final byte[] bytes;

@@ -25,6 +25,7 @@ final class ChapHost {
     static final int TRANSACTION = 0xBEEF;
 
     private static final List<String> BITS = List.of("", "256", "384", "512");
+    private static final List<Integer> GROUP_BITS = List.of(0, 2048, 3072, 4096, 6144, 8192);
 
     private final Random random = new Random(1);
     private final String subsystem;
@@ -83,7 +84,7 @@ final class ChapHost {
         byte[] ownValue = new byte[0];
         sessionKey = new byte[0];
         if (in.get(9) != 0) {
-            BigInteger prime = DhGroup.values()[in.get(9) - 1].prime();
+            BigInteger prime = DhGroup.valueOf("FFDHE_" + GROUP_BITS.get(in.get(9))).prime();
             BigInteger exponent = new BigInteger(64, random);
             BigInteger other = new BigInteger(1, challenge, 16 + length, valueLength);
             ownValue = fixed(BigInteger.TWO.modPow(exponent, prime), valueLength);
