@@ -216,10 +216,10 @@ final class PathAttachment {
             return connect.host();
         }
 
-    @Override
-    public PathLosses losses() {
-        return losses;
-    }
+        @Override
+        public PathLosses losses() {
+            return losses;
+        }
 
         @Override
         public boolean isNew() {

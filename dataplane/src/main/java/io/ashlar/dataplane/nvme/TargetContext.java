@@ -41,7 +41,8 @@ record TargetContext(
                 new HandshakeGate(limits.handshakes(), connections),
                 new HandshakeGate(
                         limits.handshakes(),
-                        new ConnectionMetrics(connections.open(), new Counter(), connections.dropped())),
+                        new ConnectionMetrics(
+                                connections.open(), new Counter(), connections.dropped())),
                 new Controllers());
     }
 }

@@ -80,8 +80,8 @@ final class NvmeAdvertisement {
 
     private Optional<NvmePort> ownPort(List<ServerRow> rows) {
         return rows.stream()
-                        .filter(row -> row.id().equals(self.server()))
-                        .findFirst()
-                        .flatMap(ServerRow::nvme);
+                .filter(row -> row.id().equals(self.server()))
+                .findFirst()
+                .flatMap(ServerRow::nvme);
     }
 }

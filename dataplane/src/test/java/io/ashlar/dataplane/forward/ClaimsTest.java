@@ -50,7 +50,8 @@ class ClaimsTest {
         return arrive(guide, host, isNew, new PathLosses());
     }
 
-    private ManualPath arrive(FailoverVolume.Guide guide, UUID host, boolean isNew, PathLosses losses) {
+    private ManualPath arrive(
+            FailoverVolume.Guide guide, UUID host, boolean isNew, PathLosses losses) {
         Pair.Got<Route> route = new Pair.Got<>();
         guide.find(Optional.empty(), route);
         settle();
@@ -410,7 +411,8 @@ class ClaimsTest {
         before.volume.detach();
         pair.endEpoch();
 
-        ManualPath again = arrive((_, reply) -> reply.done(pair.route(true)), HOST, false, before.losses());
+        ManualPath again =
+                arrive((_, reply) -> reply.done(pair.route(true)), HOST, false, before.losses());
         Pair.Got<Done> flush = again.flush();
         takeClaim(again);
 

@@ -140,7 +140,8 @@ final class PathAttachmentTest {
                 RawQueue io = new RawQueue(server.address(), false)) {
             String nqn = volume.nqn().toString();
             int id = RawHost.enable(admin, nqn, 0);
-            assertEquals(50, admin.call(entry(0x06, 0, 0, 4096).putInt(40, 1)).data().getShort(128));
+            assertEquals(
+                    50, admin.call(entry(0x06, 0, 0, 4096).putInt(40, 1)).data().getShort(128));
             assertEquals(0, admin.call(entry(0x09, 0, 0, 0).putInt(40, 0x16), behavior).status());
             io.call(HostPdus.connect(1, 32, 0), HostPdus.connectData(nqn, HostPdus.HOST, id));
 

@@ -59,7 +59,8 @@ public final class RawQueue implements AutoCloseable {
         ByteBuffer pdu = HostPdus.buffer(common.getInt(4)).put(0, HostPdus.bytes(common));
         in.readFully(HostPdus.bytes(pdu), 8, pdu.capacity() - 8);
         if (digests && pdu.get(0) > 3) {
-            assertEquals(HostPdus.crc(HostPdus.bytes(pdu), 24), pdu.getInt(24), "the header digest");
+            assertEquals(
+                    HostPdus.crc(HostPdus.bytes(pdu), 24), pdu.getInt(24), "the header digest");
         }
         return pdu;
     }

@@ -67,7 +67,10 @@ public final class BackupRestore {
      * @param blockSize the logical block size, instead of the one that the backup records
      */
     public RestoreReport toVolume(
-            String name, Optional<OverwritePolicy> overwrite, VolumePolicy policy, Optional<Integer> blockSize) {
+            String name,
+            Optional<OverwritePolicy> overwrite,
+            VolumePolicy policy,
+            Optional<Integer> blockSize) {
         int blockBytes = blockSize.orElseGet(() -> backups.blockBytes(backup));
         Optional<VolumeView> existing = find(name);
         if (existing.isEmpty()) {
@@ -148,8 +151,7 @@ public final class BackupRestore {
                     "volume '%s' was encrypted when it was saved: add --master-key FILE to encrypt the new one"
                             .formatted(backup.volume()));
         }
-        new VolumeCreation(cluster)
-                .create(name, backup.size(), 0, policy, blockBytes);
+        new VolumeCreation(cluster).create(name, backup.size(), 0, policy, blockBytes);
     }
 
     private void write(String name, boolean zeroFirst) {

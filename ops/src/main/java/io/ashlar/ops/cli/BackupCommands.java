@@ -221,7 +221,8 @@ final class BackupCommands {
                             : restore.toVolume(
                                     to.orElse(backup.volume()),
                                     Optional.of(guards.policy()).filter(_ -> overwrite),
-                                    policy, blockSize);
+                                    policy,
+                                    blockSize);
                 },
                 report ->
                         Optional.of(

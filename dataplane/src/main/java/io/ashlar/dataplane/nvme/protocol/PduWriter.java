@@ -50,7 +50,8 @@ final class PduWriter {
     }
 
     /** Returns a completion's PDUs, as arrays to be sent in order. The data is not copied. */
-    List<byte[]> completion(int commandId, Completion completion, int queueId, int queueHead, boolean retryDelays) {
+    List<byte[]> completion(
+            int commandId, Completion completion, int queueId, int queueHead, boolean retryDelays) {
         byte[] response =
                 sealed(
                         withoutData(RESPONSE)

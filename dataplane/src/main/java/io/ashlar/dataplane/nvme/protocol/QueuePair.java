@@ -71,6 +71,7 @@ public final class QueuePair {
     /** Completes a command, and returns the arrays to send, in order. */
     public List<byte[]> complete(int commandId, Completion completion) {
         outstanding--;
-        return writer.completion(commandId, completion, id, (int) (received % entries), retryDelays);
+        return writer.completion(
+                commandId, completion, id, (int) (received % entries), retryDelays);
     }
 }

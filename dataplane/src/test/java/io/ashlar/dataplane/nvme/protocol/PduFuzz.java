@@ -169,7 +169,8 @@ public final class PduFuzz implements FuzzTarget {
             assertTrue(completion.data().length <= Capabilities.LOG_BYTES);
             ByteBuf sent =
                     Unpooled.wrappedBuffer(
-                            writer.completion(commandId, completion, 0, 0, true).toArray(byte[][]::new));
+                            writer.completion(commandId, completion, 0, 0, true)
+                                    .toArray(byte[][]::new));
             while (sent.isReadable()) {
                 sent.skipBytes(
                         sent.getIntLE(sent.readerIndex() + 4)); // throws if a length is wrong

@@ -80,7 +80,9 @@ final class PduReaderTest {
         Framing framing = assertInstanceOf(Pdu.Initialize.class, read(request)).framing();
 
         byte[] header =
-                new PduWriter(framing).completion(1, Completion.ofData(requested), 1, 0, false).getFirst();
+                new PduWriter(framing)
+                        .completion(1, Completion.ofData(requested), 1, 0, false)
+                        .getFirst();
 
         assertEquals(64, header.length);
         assertEquals(64, header[3]);
