@@ -3,7 +3,6 @@ package io.ashlar.ops.csi;
 import io.ashlar.metadata.model.VolumeRow;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -20,7 +19,7 @@ interface Disks extends AutoCloseable {
      * An attached volume.
      *
      * @param device the path of its block device
-     * @param export the export name of the publication under which it was attached
+     * @param export the NBD export name under which it was attached
      * @param volumeId the id that the volume had then; empty if its server sent none
      */
     record Disk(Path device, String export, Optional<Long> volumeId) {
@@ -34,20 +33,11 @@ interface Disks extends AutoCloseable {
         }
     }
 
-    /**
-     * Attaches a volume that is not attached yet, and returns its device.
-     *
-     * @param context the publish context
-     */
-    Path attach(String volume, Map<String, String> context, boolean readOnly);
+    /** Attaches a volume that is not attached yet, and returns its device. */
+    Path attach(String volume, String export, boolean readOnly);
 
     /** The device of a volume, if it is attached. */
     Optional<Disk> find(String volume);
-
-    /** Whether a volume was not detached, but the kernel has removed its device. */
-    default boolean isLost(String volume) {
-        return false;
-    }
 
     /** Detaches a volume even if it is in use. Requests in flight fail. */
     void detach(String volume);

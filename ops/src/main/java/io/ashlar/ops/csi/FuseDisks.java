@@ -88,8 +88,7 @@ final class FuseDisks implements Disks {
     }
 
     @Override
-    public Path attach(String volume, Map<String, String> context, boolean readOnly) {
-        String export = Publishing.nbdExport(context);
+    public Path attach(String volume, String export, boolean readOnly) {
         Path stateDir = of(volume);
         detach(volume); // clean up after an earlier attempt
         Relay.Target target = Relay.Target.find(servers.apply(volume), export);

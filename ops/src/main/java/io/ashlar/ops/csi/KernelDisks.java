@@ -81,8 +81,7 @@ final class KernelDisks implements Disks {
     }
 
     @Override
-    public Path attach(String volume, Map<String, String> context, boolean readOnly) {
-        String export = Publishing.nbdExport(context);
+    public Path attach(String volume, String export, boolean readOnly) {
         PublishedName name =
                 PublishedName.of(export)
                         .orElseThrow(() ->

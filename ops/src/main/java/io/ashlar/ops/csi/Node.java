@@ -27,7 +27,6 @@ import io.ashlar.ops.csi.message.Volume;
 import io.ashlar.ops.csi.message.Volume.Topology;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -113,10 +112,7 @@ final class Node {
         return locks.run(
                 volume,
                 () -> {
-                    if (disks.isLost(volume) && MountTable.read().at(staging).isPresent()) {
-                        FileSystems.unmountLazily(staging);
-                    }
-                    Path device = attached(row, export, request.published(), readOnly);
+                    Path device = attached(row, export, readOnly);
                     if (capability.mount().isPresent()) {
                         mount(device, staging, capability, readOnly);
                     }
@@ -124,15 +120,14 @@ final class Node {
                 });
     }
 
-    private Path attached(
-            VolumeRow row, String export, Map<String, String> context, boolean readOnly) {
+    private Path attached(VolumeRow row, String export, boolean readOnly) {
         String volume = row.name();
         Optional<Disk> disk = disks.find(volume);
         if (disk.filter(has -> has.isOf(row) && has.export().equals(export)).isPresent()) {
             return disk.get().device();
         }
         disk.ifPresent(old -> detachRevoked(volume, old));
-        return disks.attach(volume, context, readOnly);
+        return disks.attach(volume, export, readOnly);
     }
 
     /** Detaches the device of a revoked publication. Its writes no longer reach the volume. */
@@ -352,14 +347,6 @@ final class Node {
     private Usages stats(Stats request) {
         String volume = Requests.required(request.volume(), "volume_id");
         Path path = Path.of(Requests.required(request.path(), "volume_path"));
-        if (disks.isLost(volume)) {
-            return new Usages(
-                    Usage.ofSize(0),
-                    Optional.of(
-                            new Volume.Condition(
-                                    true,
-                                    "the volume's device is gone; this node was probably fenced")));
-        }
         Disk disk = at(volume, path);
         return new Usages(
                 Usage.of(path, disk.device()),

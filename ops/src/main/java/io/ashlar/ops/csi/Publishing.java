@@ -11,26 +11,16 @@ import io.ashlar.ops.csi.message.ControllerCalls.Publish;
 import io.ashlar.ops.csi.message.ControllerCalls.Published;
 import io.ashlar.ops.csi.message.ControllerCalls.Unpublish;
 import java.util.Map;
-import java.util.regex.Pattern;
 
 /**
  * Implements the CSI Controller calls that grant and revoke a node's access to a volume. A publish
  * call gives the node an NBD export name to connect to, and returns only once a storage server
  * accepts that name. By then, any node whose access was revoked is fenced and can no longer write.
- *
- * <p>A node that attaches with NVMe has its host NQN as its id, and gets an {@link NvmeTarget}. The
- * server that admits it fences the earlier nodes first.
  */
 final class Publishing {
 
     /** Prefix of this driver's node ids, which distinguishes them from other drivers' ids. */
     static final String NODE = "node:";
-
-    /** Prefix of the id of a node that attaches with NVMe. The id is also its host NQN. */
-    private static final String NVME_NODE = "nqn.2026-12.io.ashlar:node:";
-
-    /** What fits into an NQN of 223 bytes, and into the kernel's comma-separated options. */
-    private static final Pattern NVME_NODE_NAME = Pattern.compile("[A-Za-z0-9._-]{1,196}");
 
     /** Key in the publish context for the NBD export name that the node must use. */
     static final String EXPORT = "export";
@@ -43,26 +33,6 @@ final class Publishing {
         this.locks = locks;
     }
 
-    /** The id and host NQN of a node that attaches with NVMe. */
-    static String hostNqn(String name) {
-        if (!NVME_NODE_NAME.matcher(name).matches()) {
-            throw new StorageException(
-                    ErrorCode.INVALID,
-                    "with --attach nvme, --node must have 1 to 196 letters, digits, '.', '_' or '-'");
-        }
-        return NVME_NODE + name;
-    }
-
-    /** The export name in the publish context of a node that attaches with NBD. */
-    static String nbdExport(Map<String, String> context) {
-        if (NvmeTarget.isIn(context)) {
-            throw new CallFailure(
-                    Status.FAILED_PRECONDITION,
-                    "the volume was published for NVMe, but this node attaches with NBD: publish it again");
-        }
-        return context.getOrDefault(EXPORT, "");
-    }
-
     void addTo(Methods methods) {
         methods.add("Controller/ControllerPublishVolume", Publish.class, this::publish);
         methods.add("Controller/ControllerUnpublishVolume", Unpublish.class, this::unpublish);
@@ -73,19 +43,13 @@ final class Publishing {
         String node = Requests.required(wanted.node(), "node_id");
         Capability use = Requests.required(wanted.capability());
         boolean readOnly = wanted.readOnly() || use.mode().readOnly();
-        if (!node.startsWith(NODE) && !node.startsWith(NVME_NODE)) {
+        if (!node.startsWith(NODE)) {
             throw new CallFailure(
                     Status.NOT_FOUND, "'" + node + "' is not a node id of this driver");
         }
         return locks.run(
                 volume,
                 () -> {
-                    if (node.startsWith(NVME_NODE)) {
-                        return new Published(
-                                new NvmePublications(cluster, node)
-                                        .publish(volume, readOnly, use.mode().manyNodes())
-                                        .context());
-                    }
                     String export =
                             publication(volume).publish(node, readOnly, use.mode().manyNodes());
                     cluster.awaitServed(volume, export, node.substring(NODE.length()));

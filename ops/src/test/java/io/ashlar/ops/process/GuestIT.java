@@ -27,9 +27,6 @@ class GuestIT {
         Program.requireFile(
                 Path.of("target", "guest", "fetched"),
                 "the guest's kernel: run ops/guest-test --fetch");
-        Program.requireFile(
-                Path.of("target", "guest-nvme", "basic.fetched"),
-                "the guest's programs: run ops/guest-test --fetch");
         String script = Path.of("guest-test").toAbsolutePath().toString();
         try (Program test =
                 Program.start(List.of(script, "--quick", "--out", "target/guest-test"))) {
