@@ -1,6 +1,6 @@
 """What an NVMe guest needs beyond parts.py: Debian's programs, and an older kernel.
 
-'guest-test --fetch' downloads what CI needs. The rest is downloaded when a scenario first uses it.
+Each is downloaded when a scenario first uses it.
 """
 
 import dataclasses

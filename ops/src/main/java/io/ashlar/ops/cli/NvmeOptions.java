@@ -40,9 +40,9 @@ final class NvmeOptions {
 
     @Option(
             names = "--nvme-require-auth",
-            paramLabel = "true|false", // for an options file
-            description = "Refuses NVMe hosts that have no line in --nvme-secrets.")
-    private boolean requireAuthentication;
+            paramLabel = "on|off",
+            description = "Refuses NVMe hosts that have no line in --nvme-secrets (default: off).")
+    private OnOff requireAuthentication = OnOff.OFF;
 
     /**
      * Returns the listener's configuration, if one is wanted.
@@ -50,7 +50,7 @@ final class NvmeOptions {
      * @throws IllegalArgumentException if an option is malformed, or is given without --nvme
      */
     Optional<NvmeConfig> config() {
-        if (requireAuthentication && secrets.isEmpty()) {
+        if (requireAuthentication == OnOff.ON && secrets.isEmpty()) {
             throw new IllegalArgumentException("--nvme-require-auth needs --nvme-secrets FILE");
         }
         if (listen.isEmpty()) {
@@ -66,8 +66,8 @@ final class NvmeOptions {
                         address,
                         advertised.map(text -> address(text, address.port())),
                         discoveryPort.orElse(NvmeConfig.defaultDiscoveryPort(address)),
-                        secrets.<HostSecrets>map(
-                                        file -> SecretsFile.open(file, requireAuthentication))
+                        secrets.<HostSecrets>map(file ->
+                                        SecretsFile.open(file, requireAuthentication == OnOff.ON))
                                 .orElse(HostSecrets.NONE)));
     }
 

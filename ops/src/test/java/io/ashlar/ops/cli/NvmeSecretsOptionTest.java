@@ -1,6 +1,5 @@
 package io.ashlar.ops.cli;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -36,11 +35,10 @@ class NvmeSecretsOptionTest {
         assertFalse(asks(secrets("--nvme=127.0.0.1"), "nqn.listed"));
         assertTrue(asks(secrets("--nvme=127.0.0.1", option), "nqn.listed"));
         assertFalse(asks(secrets("--nvme=127.0.0.1", option), "nqn.other"));
-        assertTrue(asks(secrets("--nvme=127.0.0.1", option, "--nvme-require-auth"), "nqn.other"));
-        for (boolean value : new boolean[] {true, false}) { // as an options file gives it
-            HostSecrets given = secrets("--nvme=127.0.0.1", option, "--nvme-require-auth=" + value);
-            assertEquals(value, asks(given, "nqn.other"));
-        }
+        assertTrue(
+                asks(secrets("--nvme=127.0.0.1", option, "--nvme-require-auth=ON"), "nqn.other"));
+        assertFalse(
+                asks(secrets("--nvme=127.0.0.1", option, "--nvme-require-auth=OFF"), "nqn.other"));
     }
 
     @Test
@@ -48,6 +46,6 @@ class NvmeSecretsOptionTest {
         assertThrows(IllegalArgumentException.class, () -> secrets("--nvme-secrets=file"));
         assertThrows(
                 IllegalArgumentException.class,
-                () -> secrets("--nvme=127.0.0.1", "--nvme-require-auth"));
+                () -> secrets("--nvme=127.0.0.1", "--nvme-require-auth=ON"));
     }
 }
