@@ -15,7 +15,8 @@ IO_TIMEOUT_MILLIS = 2000
 
 
 @scenario(*CLUSTER, slow=True,
-          sabotage=("the relay answers the challenge for the host", r"block \d holds A instead of B"))
+          sabotage=("the relay answers the challenge for the host",
+                    r"block \d holds A instead of B"))
 def nvme(stage: Stage) -> None:
     """Linux's NVMe driver in a guest: delayed writes arrive after a failover, discovery finds three
     paths, discard and write zeroes, the lease holder is killed under ext4, and the volume grows"""
