@@ -11,7 +11,7 @@ from nvme_host import LIMIT, POLL_SECONDS, Host, Publication
 # reveal an old version of a block. The low priority keeps the guest's shell responsive.
 COMMON = ("--ioengine=libaio --direct=1 --rw=randwrite --loops=1000000 --randrepeat=0"
           " --verify=crc32c --verify_backlog=16 --verify_fatal=1 --verify_state_save=0 --thread"
-          " --nice=19")
+          "")
 # The small writes carry their data in the command, and the large ones wait for an R2T. The rates
 # leave processor time for the guest's kernel and for the servers.
 JOBS = ("--bs=4k --iodepth=4 --size=256k --fsync=16 --rate_iops=10",
@@ -45,7 +45,7 @@ class Load:
         goal = [count + PROGRESS_WRITES for count in self._writes()]
         until("fio continues to write",
               lambda: all(count >= wanted for count, wanted in zip(self._writes(), goal)),
-              LIMIT, 2 * POLL_SECONDS)
+              LIMIT, 3)
 
     def stop(self) -> dict[str, float]:
         """Returns the longest time that a request took for each volume, in seconds."""
@@ -63,5 +63,5 @@ class Load:
     def _writes(self) -> list[int]:
         counts = "; ".join(f"writes_to {target.disk.removeprefix('/dev/')}"
                            for target in self._targets)
-        printed = self._host.do(f"{counts}; kill -0 $fio || {{ cat /tmp/fio.log; false; }}")
+        printed = self._host.do(f"{counts}; kill -0 $fio || {{ wait $fio; echo status $?; cat /tmp/fio.log; head -30 /tmp/fio.json; grep -w error /tmp/fio.json; false; }}")
         return list(map(int, printed.split()))
