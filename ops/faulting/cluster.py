@@ -109,6 +109,8 @@ class Cluster:
                 self.mend_links(number)
         finally:
             self.control("stop")
+            # The cluster's port range is reserved for as long as this file exists.
+            (self.directory / ".lock").unlink(missing_ok=True)
 
     @property
     def servers(self):

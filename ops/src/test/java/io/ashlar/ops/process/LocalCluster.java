@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 
 /**
  * A cluster of real processes, run by {@code ops/local-cluster} in {@code target/clusters/NAME}.
- * Closing it deletes the data and keeps the logs.
+ * Closing it deletes the data, releases the ports and keeps the logs.
  */
 final class LocalCluster implements AutoCloseable {
 
@@ -327,6 +327,8 @@ final class LocalCluster implements AutoCloseable {
             homes.filter(Files::isDirectory)
                     .flatMap(home -> Stream.of(home.resolve("data"), home.resolve("device-1")))
                     .forEach(LocalCluster::deleteAll);
+            // The cluster's port range is reserved for as long as this file exists.
+            Files.delete(directory.resolve(".lock"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
