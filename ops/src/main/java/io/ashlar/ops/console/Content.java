@@ -2,6 +2,7 @@ package io.ashlar.ops.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ashlar.common.api.Internal;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,7 +10,8 @@ import java.util.zip.CRC32C;
 import java.util.zip.GZIPOutputStream;
 
 /** An HTTP response body that is compressed once and then reused for all requests. */
-final class Content {
+@Internal
+public final class Content {
 
     private final String type;
     private final byte[] bytes;
@@ -30,17 +32,18 @@ final class Content {
         return new Content("application/json", text.getBytes(UTF_8));
     }
 
-    String type() {
+    /** The value of the Content-Type header. */
+    public String type() {
         return type;
     }
 
     /** The ETag, which lets browsers skip unchanged content. */
-    String tag() {
+    public String tag() {
         return tag;
     }
 
     /** The body, which the caller must not modify. */
-    byte[] bytes(boolean zipped) {
+    public byte[] bytes(boolean zipped) {
         return zipped ? compressed : bytes;
     }
 

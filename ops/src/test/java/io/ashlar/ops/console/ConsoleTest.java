@@ -123,6 +123,14 @@ class ConsoleTest {
     }
 
     @Test
+    void aVolumeIsUnavailableWhileTheGroupIsDown() throws IOException {
+        group.silent = true;
+        String answer = get("/volume/db");
+        assertTrue(answer.startsWith("HTTP/1.1 503"), answer);
+        assertTrue(answer.endsWith("nobody leads\n"), answer);
+    }
+
+    @Test
     void aPortInUseIsNamed() {
         StorageException refused =
                 assertThrows(
