@@ -5,6 +5,7 @@ import io.ashlar.common.id.SnapshotName;
 import io.ashlar.dataplane.front.InputBuffer;
 import io.ashlar.dataplane.front.LoopChange;
 import io.ashlar.dataplane.front.ServerClosing;
+import io.ashlar.dataplane.front.Timeout;
 import io.ashlar.dataplane.nbd.protocol.Access;
 import io.ashlar.dataplane.nbd.protocol.Handshake;
 import io.ashlar.dataplane.nbd.protocol.HandshakeEffect;
@@ -25,7 +26,6 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.lang.ref.SoftReference;
 import java.net.SocketAddress;
@@ -61,10 +61,10 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     private AccessRules.Client client;
     private final ServerContext service;
     private final InputBuffer received = new InputBuffer();
+    private final Timeout timer = new Timeout();
     private HandshakeReader reader;
     private Handshake handshake;
     private Optional<AttachedVolume> attached = Optional.empty();
-    private Optional<Future<?>> timer = Optional.empty();
 
     /**
      * Caches the exports that were listed to this client. Clients usually query every listed
@@ -228,7 +228,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void moveTo(AttachedVolume volume) {
-        stopTimer();
+        timer.cancel();
         if (finished) {
             volume.loop().execute(volume::detach);
         } else {
@@ -305,19 +305,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void startTimer() {
-        stopTimer();
-        timer =
-                Optional.of(
-                        channel.eventLoop()
-                                .schedule(
-                                        this::timedOut,
-                                        service.limits().handshakeTime().toNanos(),
-                                        TimeUnit.NANOSECONDS));
-    }
-
-    private void stopTimer() {
-        timer.ifPresent(pending -> pending.cancel(false));
-        timer = Optional.empty();
+        timer.start(channel.eventLoop(), service.limits().handshakeTime(), this::timedOut);
     }
 
     private void timedOut() {
@@ -341,7 +329,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
         if (inputClosed) {
             startTimer();
         } else {
-            stopTimer();
+            timer.cancel();
         }
     }
 
@@ -350,7 +338,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
             LOG.debug("{} is closed: {}", channel, reason);
             finished = true;
             service.gate().leave(channel);
-            stopTimer();
+            timer.cancel();
             attached.ifPresent(AttachedVolume::detach);
             received.release();
             channel.config().setAutoRead(false);

@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.nvme;
 
 import io.ashlar.common.id.SubsystemNqn;
+import io.ashlar.dataplane.front.Timeout;
 import io.ashlar.dataplane.loop.Hangup;
 import io.ashlar.dataplane.nvme.protocol.AdminCommands;
 import io.ashlar.dataplane.nvme.protocol.AnaState;

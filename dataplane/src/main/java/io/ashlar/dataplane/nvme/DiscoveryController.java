@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.nvme;
 
+import io.ashlar.dataplane.front.Timeout;
 import io.ashlar.dataplane.nvme.protocol.AdminCommands;
 import io.ashlar.dataplane.nvme.protocol.AsyncEvents;
 import io.ashlar.dataplane.nvme.protocol.Connect;

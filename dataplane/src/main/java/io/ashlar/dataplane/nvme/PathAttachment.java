@@ -2,6 +2,7 @@ package io.ashlar.dataplane.nvme;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.SubsystemNqn;
+import io.ashlar.dataplane.front.Timeout;
 import io.ashlar.dataplane.nvme.protocol.AnaState;
 import io.ashlar.dataplane.nvme.protocol.Connect;
 import io.ashlar.dataplane.volume.AttachedVolume;

@@ -3,6 +3,7 @@ package io.ashlar.dataplane.nvme;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.dataplane.front.LoopChange;
+import io.ashlar.dataplane.front.Timeout;
 import io.ashlar.dataplane.nvme.protocol.AuthenticationCommands;
 import io.ashlar.dataplane.nvme.protocol.Command;
 import io.ashlar.dataplane.nvme.protocol.Completion;

@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.nvme.auth;
 
 import io.ashlar.dataplane.nvme.auth.Rejection.Explanation;
+import io.ashlar.dataplane.nvme.protocol.Authentication;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.nvme.auth;
 
+import io.ashlar.dataplane.nvme.protocol.Authentication;
 import java.util.Optional;
 import java.util.Set;
 

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.nvme.auth;
 
+import io.ashlar.dataplane.nvme.protocol.Authentication;
 import java.util.Optional;
 
 /** Decides which hosts must authenticate, and with which secrets. Thread-safe and non-blocking. */

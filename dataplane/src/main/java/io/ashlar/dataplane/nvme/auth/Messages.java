@@ -1,8 +1,7 @@
 package io.ashlar.dataplane.nvme.auth;
 
 import io.ashlar.dataplane.nvme.auth.Rejection.Explanation;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
+import io.ashlar.dataplane.nvme.protocol.Fields;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
@@ -30,74 +29,75 @@ final class Messages {
     private static final int DESCRIPTOR_BYTES = 64;
     private static final int MAX_IDS = 30;
     private static final int DH_HMAC_CHAP = 1;
-    private static final byte REASON_FAILED = 1;
+    private static final int REASON_FAILED = 1;
 
     private Messages() {}
 
     /** Returns the transaction id of a message that may be invalid, or 0 if it is too short. */
     static int transaction(byte[] message) {
-        return message.length < COMMON_HEADER_BYTES ? 0 : u16(message, 4);
+        return message.length < COMMON_HEADER_BYTES ? 0 : new Fields(message).u16(4);
     }
 
-    static HostMessage decode(byte[] message) throws Rejection {
+    static HostMessage decode(byte[] bytes) throws Rejection {
+        Fields message = new Fields(bytes);
         require(message, COMMON_HEADER_BYTES);
-        return switch (u16(message, 0)) {
+        return switch (message.u16(0)) {
             case NEGOTIATE -> negotiate(message);
             case REPLY -> reply(message);
-            case HOST_SUCCESS -> new HostMessage.Success(transaction(message));
-            case HOST_FAILURE -> new HostMessage.Failure(transaction(message), u8(message, 7));
+            case HOST_SUCCESS -> new HostMessage.Success(transaction(message.bytes()));
+            case HOST_FAILURE -> new HostMessage.Failure(transaction(message.bytes()), message.u8(7));
             default -> throw new Rejection(Explanation.INCORRECT_MESSAGE, "unknown message");
         };
     }
 
-    private static HostMessage negotiate(byte[] message) throws Rejection {
-        if (u8(message, 6) != 0) {
+    private static HostMessage negotiate(Fields message) throws Rejection {
+        if (message.u8(6) != 0) {
             throw new Rejection(Explanation.SECURE_CHANNEL_MISMATCH, "it asks for TLS");
         }
-        int end = COMMON_HEADER_BYTES + u8(message, 7) * DESCRIPTOR_BYTES;
+        int end = COMMON_HEADER_BYTES + message.u8(7) * DESCRIPTOR_BYTES;
         require(message, end);
         for (int at = COMMON_HEADER_BYTES; at < end; at += DESCRIPTOR_BYTES) {
-            if (u8(message, at) == DH_HMAC_CHAP) {
+            if (message.u8(at) == DH_HMAC_CHAP) {
                 return new HostMessage.Negotiate(
-                        transaction(message),
-                        ids(message, at + 4, u8(message, at + 2)),
-                        ids(message, at + 4 + MAX_IDS, u8(message, at + 3)));
+                        transaction(message.bytes()),
+                        ids(message, at + 4, message.u8(at + 2)),
+                        ids(message, at + 4 + MAX_IDS, message.u8(at + 3)));
             }
         }
         throw new Rejection(Explanation.PROTOCOL_NOT_USABLE, "it does not offer DH-HMAC-CHAP");
     }
 
-    private static Set<Integer> ids(byte[] message, int from, int count) throws Rejection {
+    private static Set<Integer> ids(Fields message, int from, int count) throws Rejection {
         if (count > MAX_IDS) {
             throw new Rejection(Explanation.INCORRECT_PAYLOAD, "a list of ids is too long");
         }
         return IntStream.range(from, from + count)
-                .mapToObj(at -> u8(message, at))
+                .mapToObj(message::u8)
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    private static HostMessage reply(byte[] message) throws Rejection {
+    private static HostMessage reply(Fields message) throws Rejection {
         require(message, CHAP_HEADER_BYTES);
-        int challengeAt = CHAP_HEADER_BYTES + u8(message, 6);
-        int valueAt = challengeAt + u8(message, 6);
-        int end = valueAt + u16(message, 10);
+        int challengeAt = CHAP_HEADER_BYTES + message.u8(6);
+        int valueAt = challengeAt + message.u8(6);
+        int end = valueAt + message.u16(10);
         require(message, end);
-        int challengeValid = u8(message, 8);
+        int challengeValid = message.u8(8);
         if (challengeValid > 1) {
             throw new Rejection(Explanation.INCORRECT_PAYLOAD, "a flag has a reserved value");
         }
         // With sequence number 0 a host sends a challenge that it does not want answered.
-        int sequence = littleEndian(message).getInt(12);
+        int sequence = (int) message.u32(12);
         return new HostMessage.Reply(
-                transaction(message),
-                Arrays.copyOfRange(message, CHAP_HEADER_BYTES, challengeAt),
+                transaction(message.bytes()),
+                Arrays.copyOfRange(message.bytes(), CHAP_HEADER_BYTES, challengeAt),
                 challengeValid == 1 && sequence != 0
                         ? Optional.of(
                                 new Challenge(
-                                        Arrays.copyOfRange(message, challengeAt, valueAt),
+                                        Arrays.copyOfRange(message.bytes(), challengeAt, valueAt),
                                         sequence))
                         : Optional.empty(),
-                Arrays.copyOfRange(message, valueAt, end));
+                Arrays.copyOfRange(message.bytes(), valueAt, end));
     }
 
     static byte[] challenge(
@@ -107,54 +107,42 @@ final class Messages {
             Challenge challenge,
             byte[] publicValue) {
         return start(CHALLENGE, transaction, CHAP_HEADER_BYTES + hash.bytes() + publicValue.length)
-                .put(6, (byte) hash.bytes())
-                .put(8, (byte) hash.id())
-                .put(9, (byte) group)
-                .putShort(10, (short) publicValue.length)
-                .putInt(12, challenge.sequence)
+                .u8(6, hash.bytes())
+                .u8(8, hash.id())
+                .u8(9, group)
+                .u16(10, publicValue.length)
+                .u32(12, challenge.sequence)
                 .put(CHAP_HEADER_BYTES, challenge.value)
                 .put(CHAP_HEADER_BYTES + hash.bytes(), publicValue)
-                .array();
+                .bytes();
     }
 
     /** Accepts the host's response, and carries the controller's if the host asked for one. */
     static byte[] success(int transaction, HashFunction hash, Optional<byte[]> response) {
         byte[] value = response.orElse(new byte[0]);
         return start(CONTROLLER_SUCCESS, transaction, CHAP_HEADER_BYTES + value.length)
-                .put(6, (byte) hash.bytes())
-                .put(8, (byte) (response.isPresent() ? 1 : 0))
+                .u8(6, hash.bytes())
+                .u8(8, response.isPresent() ? 1 : 0)
                 .put(CHAP_HEADER_BYTES, value)
-                .array();
+                .bytes();
     }
 
     static byte[] failure(int transaction, Explanation explanation) {
         return start(CONTROLLER_FAILURE, transaction, COMMON_HEADER_BYTES)
-                .put(6, REASON_FAILED)
-                .put(7, (byte) explanation.code())
-                .array();
+                .u8(6, REASON_FAILED)
+                .u8(7, explanation.code())
+                .bytes();
     }
 
-    private static ByteBuffer start(int kind, int transaction, int bytes) {
-        return littleEndian(new byte[bytes])
-                .putShort(0, (short) kind)
-                .putShort(4, (short) transaction);
+    private static Fields start(int kind, int transaction, int bytes) {
+        return new Fields(bytes)
+                .u16(0, kind)
+                .u16(4, transaction);
     }
 
-    private static void require(byte[] message, int bytes) throws Rejection {
-        if (message.length < bytes) {
+    private static void require(Fields message, int bytes) throws Rejection {
+        if (message.bytes().length < bytes) {
             throw new Rejection(Explanation.INCORRECT_PAYLOAD, "a message is too short");
         }
-    }
-
-    private static ByteBuffer littleEndian(byte[] bytes) {
-        return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    }
-
-    private static int u8(byte[] message, int at) {
-        return Byte.toUnsignedInt(message[at]);
-    }
-
-    private static int u16(byte[] message, int at) {
-        return Short.toUnsignedInt(littleEndian(message).getShort(at));
     }
 }

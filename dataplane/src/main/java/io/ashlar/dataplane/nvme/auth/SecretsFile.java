@@ -3,6 +3,8 @@ package io.ashlar.dataplane.nvme.auth;
 import io.ashlar.common.config.Reloadable;
 import io.ashlar.common.config.TextFile;
 import io.ashlar.common.crypt.KeySource;
+import io.ashlar.common.id.Nqn;
+import io.ashlar.dataplane.nvme.protocol.Authentication;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -25,9 +27,6 @@ import java.util.regex.Pattern;
  * quote a line, because any word of it may be a misplaced secret.
  */
 public final class SecretsFile implements HostSecrets, Reloadable {
-
-    /** Discovery is open to all, because nvme-cli gives a discovery controller no secret. */
-    private static final String DISCOVERY_NQN = "nqn.2014-08.org.nvmexpress.discovery";
 
     private static final int MAX_LINES_PER_HOST = 2;
     private static final Duration SCRIPT_TIMEOUT = Duration.ofSeconds(30);
@@ -92,7 +91,8 @@ public final class SecretsFile implements HostSecrets, Reloadable {
 
     @Override
     public Optional<Authentication> begin(String hostNqn, String subsystemNqn) {
-        if (subsystemNqn.equals(DISCOVERY_NQN) || (!required && !hosts.containsKey(hostNqn))) {
+        // Discovery is open to all, because nvme-cli gives a discovery controller no secret.
+        if (subsystemNqn.equals(Nqn.DISCOVERY) || (!required && !hosts.containsKey(hostNqn))) {
             return Optional.empty();
         }
         return Optional.of(

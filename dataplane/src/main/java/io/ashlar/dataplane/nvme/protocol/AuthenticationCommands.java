@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.nvme.protocol;
 
-import io.ashlar.dataplane.nvme.auth.Authentication;
 import java.util.Optional;
 
 /** Carries the Authentication Send and Receive commands of one queue to its exchange. */

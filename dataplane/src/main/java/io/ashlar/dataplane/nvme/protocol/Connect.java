@@ -1,10 +1,10 @@
 package io.ashlar.dataplane.nvme.protocol;
 
+import io.ashlar.common.id.Nqn;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.regex.Pattern;
 
 /**
  * The Connect command, which creates a queue.
@@ -22,9 +22,6 @@ public record Connect(
         String subsystemNqn,
         String hostNqn,
         UUID hostId) {
-
-    /** The well-known name of the discovery subsystem. */
-    public static final String DISCOVERY_NQN = "nqn.2014-08.org.nvmexpress.discovery";
 
     /** A field that a refusal can name. */
     public enum Field {
@@ -55,9 +52,6 @@ public record Connect(
     private static final int NQN_FIELD_BYTES = 256;
     private static final int ANY_CONTROLLER = 0xffff;
     private static final int MUST_AUTHENTICATE = 1 << 17;
-
-    /** At most 223 printable ASCII characters, so that a name is safe in the log. */
-    private static final Pattern NQN = Pattern.compile("nqn\\.[!-~]{1,219}");
 
     /** Returns the refusal of a connection's first command, or empty if it is a valid Connect. */
     public static Optional<Completion> refusal(Command command) {
@@ -92,10 +86,10 @@ public record Connect(
         if (queueId == 0 && controllerId != ANY_CONTROLLER) {
             return Optional.of(Field.CONTROLLER_ID);
         }
-        if (!NQN.matcher(subsystemNqn).matches()) {
+        if (!Nqn.isValid(subsystemNqn)) {
             return Optional.of(Field.SUBSYSTEM_NQN);
         }
-        return NQN.matcher(hostNqn).matches() ? Optional.empty() : Optional.of(Field.HOST_NQN);
+        return Nqn.isValid(hostNqn) ? Optional.empty() : Optional.of(Field.HOST_NQN);
     }
 
     /** Parses a command for which there is no {@link #refusal}. */
@@ -117,7 +111,7 @@ public record Connect(
     }
 
     public boolean isDiscovery() {
-        return subsystemNqn.equals(DISCOVERY_NQN);
+        return subsystemNqn.equals(Nqn.DISCOVERY);
     }
 
     /** Returns an identity that is equal for two commands if they have the same NQN and host id. */

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
 /** A structure of little-endian fields at fixed offsets. */
-final class Fields {
+public final class Fields {
 
     private static final VarHandle SHORT = view(short[].class);
     private static final VarHandle INT = view(int[].class);
@@ -15,11 +15,11 @@ final class Fields {
 
     private final byte[] bytes;
 
-    Fields(byte[] bytes) {
+    public Fields(byte[] bytes) {
         this.bytes = bytes;
     }
 
-    Fields(int size) {
+    public Fields(int size) {
         this(new byte[size]);
     }
 
@@ -27,19 +27,19 @@ final class Fields {
         return MethodHandles.byteArrayViewVarHandle(type, ByteOrder.LITTLE_ENDIAN);
     }
 
-    byte[] bytes() {
+    public byte[] bytes() {
         return bytes;
     }
 
-    int u8(int at) {
+    public int u8(int at) {
         return bytes[at] & 0xff;
     }
 
-    int u16(int at) {
+    public int u16(int at) {
         return (short) SHORT.get(bytes, at) & 0xffff;
     }
 
-    long u32(int at) {
+    public long u32(int at) {
         return (int) INT.get(bytes, at) & 0xffff_ffffL;
     }
 
@@ -47,23 +47,28 @@ final class Fields {
         return (long) LONG.get(bytes, at);
     }
 
-    Fields u8(int at, int value) {
+    public Fields u8(int at, int value) {
         bytes[at] = (byte) value;
         return this;
     }
 
-    Fields u16(int at, int value) {
+    public Fields u16(int at, int value) {
         SHORT.set(bytes, at, (short) value);
         return this;
     }
 
-    Fields u32(int at, long value) {
+    public Fields u32(int at, long value) {
         INT.set(bytes, at, (int) value);
         return this;
     }
 
     Fields u64(int at, long value) {
         LONG.set(bytes, at, value);
+        return this;
+    }
+
+    public Fields put(int at, byte[] value) {
+        System.arraycopy(value, 0, bytes, at, value.length);
         return this;
     }
 
@@ -88,9 +93,7 @@ final class Fields {
 
     /** Writes text that is followed by zero bytes. */
     Fields text(int at, String text) {
-        byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
-        System.arraycopy(encoded, 0, bytes, at, encoded.length);
-        return this;
+        return put(at, text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Writes ASCII text, truncated or padded with spaces to the size of its field. */

@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.nvme.protocol;
 
 import io.ashlar.common.block.Blocks;
+import io.ashlar.common.id.Nqn;
 import io.ashlar.common.id.SubsystemNqn;
 import java.util.Optional;
 import java.util.UUID;
@@ -37,7 +38,7 @@ public final class Identify {
             return Optional.empty();
         }
         return Optional.of(
-                controller(Connect.DISCOVERY_NQN, controllerId, "discovery", Capabilities.LOG_BYTES)
+                controller(Nqn.DISCOVERY, controllerId, "discovery", Capabilities.LOG_BYTES)
                         .u32(92, AsyncEvents.Event.DISCOVERY_CHANGED.mask()) // OAES
                         .u8(111, 2) // CNTRLTYPE: discovery
                         .bytes());

@@ -1,14 +1,15 @@
 package io.ashlar.dataplane.nvme.auth;
 
-import static io.ashlar.dataplane.nvme.auth.Authentication.State.FAILED;
-import static io.ashlar.dataplane.nvme.auth.Authentication.State.IN_PROGRESS;
-import static io.ashlar.dataplane.nvme.auth.Authentication.State.SUCCEEDED;
+import static io.ashlar.dataplane.nvme.protocol.Authentication.State.FAILED;
+import static io.ashlar.dataplane.nvme.protocol.Authentication.State.IN_PROGRESS;
+import static io.ashlar.dataplane.nvme.protocol.Authentication.State.SUCCEEDED;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.dataplane.nvme.protocol.Authentication;
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.List;

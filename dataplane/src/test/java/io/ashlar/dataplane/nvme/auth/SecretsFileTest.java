@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.StorageException;
+import io.ashlar.dataplane.nvme.protocol.Authentication;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;

@@ -1,6 +1,7 @@
 package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.Nqn;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -18,7 +19,6 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * Validates the commands that grant a node (a client machine) access to a volume or revoke that
@@ -29,9 +29,6 @@ import java.util.regex.Pattern;
 final class PublicationPlans {
 
     private static final int MAX_NODE_NAME = 256;
-
-    /** An NQN has at most 223 bytes. Those that Ashlar accepts are printable ASCII. */
-    private static final Pattern HOST_NQN = Pattern.compile("nqn\\.[!-~]{1,219}");
 
     /**
      * The volume or snapshot that a command names.
@@ -92,7 +89,7 @@ final class PublicationPlans {
     }
 
     private static void checkNode(String node) {
-        if (Publications.isHost(node) && !HOST_NQN.matcher(node).matches()) {
+        if (Publications.isHost(node) && !Nqn.isValid(node)) {
             throw new Refusal(
                     ErrorCode.INVALID,
                     "a host's NQN must have 5 to 223 printable ASCII characters, and no spaces");

@@ -1,4 +1,4 @@
-package io.ashlar.dataplane.nvme.auth;
+package io.ashlar.dataplane.nvme.protocol;
 
 /**
  * The controller's side of the authentication of one queue. Used by one thread at a time. No

@@ -1,4 +1,4 @@
-package io.ashlar.dataplane.nvme;
+package io.ashlar.dataplane.front;
 
 import io.netty.channel.EventLoop;
 import java.time.Duration;
@@ -7,12 +7,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /** A timer that can be restarted and cancelled. Confined to the loop on which it runs. */
-final class Timeout {
+public final class Timeout {
 
     private Optional<Future<?>> scheduled = Optional.empty();
 
     /** Schedules a task, instead of the one that is scheduled. */
-    void start(EventLoop loop, Duration delay, Runnable task) {
+    public void start(EventLoop loop, Duration delay, Runnable task) {
         cancel();
         Runnable expired =
                 () -> {
@@ -22,11 +22,11 @@ final class Timeout {
         scheduled = Optional.of(loop.schedule(expired, delay.toNanos(), TimeUnit.NANOSECONDS));
     }
 
-    boolean running() {
+    public boolean running() {
         return scheduled.isPresent();
     }
 
-    void cancel() {
+    public void cancel() {
         scheduled.ifPresent(task -> task.cancel(false));
         scheduled = Optional.empty();
     }
