@@ -202,22 +202,22 @@ public record ServersReport(List<Server> servers, List<Warning> problems) implem
     public String text() {
         boolean nvme = servers.stream().anyMatch(server -> server.nvme.isPresent());
         List<String> titles = new ArrayList<>(List.of("SERVER", "STATE", "ZONE", "PEER", "NBD"));
+        titles.addAll(List.of("MIRRORS", "DEVICES", "VERSION"));
         if (nvme) {
             titles.add("NVME");
         }
-        titles.addAll(List.of("MIRRORS", "DEVICES", "VERSION"));
         TextTable table = new TextTable(titles.toArray(String[]::new));
         for (Server s : servers) {
             List<String> cells = new ArrayList<>(List.of(s.name, state(s), s.zone, s.peer, s.nbd));
-            if (nvme) {
-                cells.add(s.nvme.orElse(""));
-            }
             cells.add(Long.toString(s.mirrors));
             cells.add(
                     s.devices.stream()
                             .map(ServersReport::described)
                             .collect(Collectors.joining(", ")));
             cells.add(s.version.orElse(""));
+            if (nvme) {
+                cells.add(s.nvme.orElse(""));
+            }
             table.row(cells.toArray());
         }
         return table + Warning.text(problems);

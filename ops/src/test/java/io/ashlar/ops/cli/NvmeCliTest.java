@@ -214,6 +214,7 @@ class NvmeCliTest implements MetadataClient {
         assertContains("NVMe, at [::1]:4420", succeeds("volume show db"));
         assertContains("block size\n4096 bytes", out);
         assertContains("[::1]:4420", succeeds("server list"));
+        assertContains("NBD MIRRORS DEVICES VERSION NVME", out.replaceAll(" +", " "));
 
         succeeds("volume unpublish db@s --host " + HOST);
         assertEquals(
