@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.nvme.auth;
 
-import static java.math.BigInteger.ONE;
 import static java.math.BigInteger.TWO;
 
 import java.math.BigInteger;
@@ -8,15 +7,41 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * The finite-field Diffie-Hellman groups of RFC 7919, cheapest first. Exponentiation runs on an
- * event loop, so exponents are as short as appendix A of the RFC allows. Each is used once.
+ * The two smallest finite-field Diffie-Hellman groups of RFC 7919, cheapest first. Exponentiation
+ * runs on an event loop, for a host that has not authenticated yet. The larger groups are therefore
+ * left out, and exponents are as short as appendix A of the RFC allows. Each is used once.
  */
 enum DhGroup {
-    FFDHE_2048(1, 2048, 560_316, 225),
-    FFDHE_3072(2, 3072, 2_625_351, 275),
-    FFDHE_4096(3, 4096, 5_736_041, 325),
-    FFDHE_6144(4, 6144, 15_705_020, 375),
-    FFDHE_8192(5, 8192, 10_965_728, 400);
+    FFDHE_2048(
+            1,
+            225,
+            """
+            FFFFFFFFFFFFFFFFADF85458A2BB4A9AAFDC5620273D3CF1D8B9C583CE2D3695
+            A9E13641146433FBCC939DCE249B3EF97D2FE363630C75D8F681B202AEC4617A
+            D3DF1ED5D5FD65612433F51F5F066ED0856365553DED1AF3B557135E7F57C935
+            984F0C70E0E68B77E2A689DAF3EFE8721DF158A136ADE73530ACCA4F483A797A
+            BC0AB182B324FB61D108A94BB2C8E3FBB96ADAB760D7F4681D4F42A3DE394DF4
+            AE56EDE76372BB190B07A7C8EE0A6D709E02FCE1CDF7E2ECC03404CD28342F61
+            9172FE9CE98583FF8E4F1232EEF28183C3FE3B1B4C6FAD733BB5FCBC2EC22005
+            C58EF1837D1683B2C6F34A26C1B2EFFA886B423861285C97FFFFFFFFFFFFFFFF
+            """),
+    FFDHE_3072(
+            2,
+            275,
+            """
+            FFFFFFFFFFFFFFFFADF85458A2BB4A9AAFDC5620273D3CF1D8B9C583CE2D3695
+            A9E13641146433FBCC939DCE249B3EF97D2FE363630C75D8F681B202AEC4617A
+            D3DF1ED5D5FD65612433F51F5F066ED0856365553DED1AF3B557135E7F57C935
+            984F0C70E0E68B77E2A689DAF3EFE8721DF158A136ADE73530ACCA4F483A797A
+            BC0AB182B324FB61D108A94BB2C8E3FBB96ADAB760D7F4681D4F42A3DE394DF4
+            AE56EDE76372BB190B07A7C8EE0A6D709E02FCE1CDF7E2ECC03404CD28342F61
+            9172FE9CE98583FF8E4F1232EEF28183C3FE3B1B4C6FAD733BB5FCBC2EC22005
+            C58EF1837D1683B2C6F34A26C1B2EFFA886B4238611FCFDCDE355B3B6519035B
+            BC34F4DEF99C023861B46FC9D6E6C9077AD91D2691F7F7EE598CB0FAC186D91C
+            AEFE130985139270B4130C93BC437944F4FD4452E2D74DD364F2E21E71F54BFF
+            5CAE82AB9C9DF69EE86D2BC522363A0DABC521979B0DEADA1DBF9A42D5C4484E
+            0ABCD06BFA53DDEF3C1B20EE3FD59D7C25E41D2B66C62E37FFFFFFFFFFFFFFFF
+            """);
 
     /** The identifier of the null group, with which no key is exchanged. */
     static final int NULL_ID = 0;
@@ -26,27 +51,11 @@ enum DhGroup {
     private final int exponentBits;
     private final BigInteger prime;
 
-    /** The RFC defines each prime as 2^b - 2^(b-64) + (floor(2^(b-130) e) + offset) 2^64 - 1. */
-    DhGroup(int id, int bits, int offset, int exponentBits) {
+    DhGroup(int id, int exponentBits, String hexadecimalPrime) {
         this.id = id;
-        this.bytes = bits / Byte.SIZE;
         this.exponentBits = exponentBits;
-        this.prime =
-                ONE.shiftLeft(bits)
-                        .subtract(ONE.shiftLeft(bits - 64))
-                        .add(scaledE(bits - 130).add(BigInteger.valueOf(offset)).shiftLeft(64))
-                        .subtract(ONE);
-    }
-
-    /** Returns floor(2^bits e), as the sum of 1/n! with extra bits that absorb the rounding. */
-    private static BigInteger scaledE(int bits) {
-        BigInteger sum = BigInteger.ZERO;
-        BigInteger term = ONE.shiftLeft(bits + Long.SIZE);
-        for (int n = 1; term.signum() > 0; n++) {
-            sum = sum.add(term);
-            term = term.divide(BigInteger.valueOf(n));
-        }
-        return sum.shiftRight(Long.SIZE);
+        this.prime = new BigInteger(hexadecimalPrime.replace("\n", ""), 16);
+        this.bytes = prime.bitLength() / Byte.SIZE;
     }
 
     int id() {

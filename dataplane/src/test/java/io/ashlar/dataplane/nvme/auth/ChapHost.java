@@ -26,7 +26,7 @@ final class ChapHost {
     static final int TRANSACTION = 0xBEEF;
 
     private static final List<String> BITS = List.of("", "256", "384", "512");
-    private static final List<Integer> GROUP_BITS = List.of(0, 2048, 3072, 4096, 6144, 8192);
+    private static final List<Integer> GROUP_BITS = List.of(0, 2048, 3072);
 
     private final Random random = new Random(1);
     private final String subsystem;

@@ -14,14 +14,11 @@ class DhGroupTest {
 
     /** The digests are of the primes of {@code openssl genpkey -genparam -algorithm DH}. */
     @Test
-    void computesThePrimesOfRfc7919() {
+    void hasThePrimesOfRfc7919() {
         assertEquals(
                 List.of(
                         "9cd3b7f336872f46c09428d1bbc19877a4d440512cda8d1c1cf0cd6e33698966",
-                        "0eaf67db3a839156d5013494a5318a772b5697d270d721f37f092efc69ea5a17",
-                        "4648414224ac881b3d0dc59b466f96d06a558278776807797ecf1f66ff397b3e",
-                        "227ac9066b3ddd9e193670cda2388fa884f65ba0cf98b742d1fe77a6687c79c7",
-                        "770b14efaf6f049929c523113b3fa99a8d11dab1b18af3609590122075d19833"),
+                        "0eaf67db3a839156d5013494a5318a772b5697d270d721f37f092efc69ea5a17"),
                 Stream.of(DhGroup.values())
                         .map(group -> Sha256.hex(ChapHost.fixed(group.prime(), group.bytes())))
                         .toList());

@@ -74,7 +74,7 @@ class DhHmacChapTest {
     @Test
     void authenticatesBothSidesWithEveryHashAndGroup() {
         for (byte hash = 1; hash <= 3; hash++) {
-            for (byte group = 0; group <= 5; group++) {
+            for (byte group = 0; group <= 2; group++) {
                 Authentication controller = controller();
                 byte[] offer = ChapHost.negotiate(new byte[] {hash}, new byte[] {group});
                 assertTrue(mutualHost.authenticate(controller, offer), hash + " " + group);
@@ -101,8 +101,13 @@ class DhHmacChapTest {
     void prefersTheCheapestGroupThatIsNotNull() {
         assertEquals(1, challenge(controller())[9]);
         Authentication controller = controller();
-        controller.send(ChapHost.negotiate(new byte[] {9, 2}, new byte[] {0, 5, 77, 3}));
-        assertArrayEquals(new byte[] {2, 3}, Arrays.copyOfRange(controller.receive(4096), 8, 10));
+        controller.send(ChapHost.negotiate(new byte[] {9, 2}, new byte[] {0, 5, 77, 2}));
+        assertArrayEquals(new byte[] {2, 2}, Arrays.copyOfRange(controller.receive(4096), 8, 10));
+    }
+
+    @Test
+    void refusesTheExpensiveGroups() {
+        assertOfferFails(5, ChapHost.negotiate(new byte[] {1}, new byte[] {3, 4, 5}));
     }
 
     @Test
