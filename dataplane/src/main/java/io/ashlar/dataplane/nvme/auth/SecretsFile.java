@@ -10,9 +10,11 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -32,7 +34,6 @@ public final class SecretsFile implements HostSecrets, Reloadable {
     private static final Duration SCRIPT_TIMEOUT = Duration.ofSeconds(30);
     private static final Pattern COMMENT = Pattern.compile("(^| )#.*");
     private static final Pattern SPACES = Pattern.compile(" +");
-    private static final Pattern NQN = Pattern.compile("nqn\\.(?!.*DHHC-1:).{1,219}");
 
     private final Path path;
     private final boolean required;
@@ -58,18 +59,23 @@ public final class SecretsFile implements HostSecrets, Reloadable {
     private static Map<String, List<Credentials>> read(Path path) {
         TextFile file = KeySource.read(path, SCRIPT_TIMEOUT);
         Map<String, List<Credentials>> hosts = new HashMap<>();
+        Set<List<String>> pairs = new HashSet<>();
         for (int number = 1; number <= file.lines().size(); number++) {
             String line = COMMENT.matcher(file.lines().get(number - 1)).replaceFirst("").strip();
             if (line.isEmpty()) {
                 continue;
             }
             String[] words = SPACES.split(line, -1);
-            if (words.length < 2 || words.length > 3 || !NQN.matcher(words[0]).matches()) {
+            if (words.length < 2 || words.length > 3 || !isHost(words[0])) {
                 throw file.wrong(number, "is not 'HOST-NQN SECRET [CONTROLLER-SECRET]'");
             }
             List<Credentials> known = hosts.computeIfAbsent(words[0], _ -> new ArrayList<>());
             if (known.size() == MAX_LINES_PER_HOST) {
                 throw file.wrong(number, "is the third for its host; at most two are allowed");
+            }
+            // The host's secret selects the line, so the second would never be used.
+            if (!pairs.add(List.of(words[0], words[1]))) {
+                throw file.wrong(number, "repeats the host and the host secret of an earlier line");
             }
             known.add(
                     new Credentials(
@@ -79,6 +85,11 @@ public final class SecretsFile implements HostSecrets, Reloadable {
                                     : Optional.empty()));
         }
         return hosts;
+    }
+
+    /** A name with which no host can connect would leave the intended host without a secret. */
+    private static boolean isHost(String word) {
+        return Nqn.isValid(word) && !word.contains("DHHC-1:");
     }
 
     private static Secret secret(TextFile file, int line, String owner, String text) {

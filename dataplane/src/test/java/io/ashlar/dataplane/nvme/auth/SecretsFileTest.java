@@ -69,6 +69,7 @@ class SecretsFileTest {
                 List.of(
                         NQN,
                         OLD + " " + NQN,
+                        NQN + "\u20111 " + OLD, // a non-breaking hyphen
                         NQN + OLD + " " + NEW,
                         NQN + " " + OLD + " " + NEW + " " + NEW,
                         NQN + " " + OLD.replace("ia6z", "ia6y"),
@@ -112,6 +113,13 @@ class SecretsFileTest {
         assertTrue(accepts(file, NEW, CONTROLLER));
         assertFalse(accepts(file, OLD, CONTROLLER));
         assertThrows(StorageException.class, () -> open(two + NQN + " " + OLD, false));
+    }
+
+    @Test
+    void refusesTwoLinesThatDifferOnlyInTheControllerSecret() {
+        String two = "%s %s %s\n%s %s %s\n".formatted(NQN, OLD, NEW, NQN, OLD, CONTROLLER);
+        StorageException error = assertThrows(StorageException.class, () -> open(two, false));
+        assertTrue(String.valueOf(error.getMessage()).contains("line 2 repeats"), error::toString);
     }
 
     @Test
