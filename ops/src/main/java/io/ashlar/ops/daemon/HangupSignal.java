@@ -53,8 +53,11 @@ public final class HangupSignal {
                                 handler, MethodHandles.dropArguments(run, 0, signal)));
     }
 
-    /** Reloads each file. Errors are logged, and the daemon keeps running. */
-    static void readAgain(List<? extends Reloadable> files) {
+    /**
+     * Reloads each file. Errors are logged, and the daemon keeps running. Each signal has its own
+     * thread, and a slow reload must not replace the result of a later one.
+     */
+    static synchronized void readAgain(List<? extends Reloadable> files) {
         if (files.isEmpty()) {
             LOG.info("SIGHUP: no files to reload");
         }

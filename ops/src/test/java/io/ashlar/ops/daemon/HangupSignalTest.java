@@ -1,5 +1,6 @@
 package io.ashlar.ops.daemon;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -40,6 +42,31 @@ class HangupSignalTest {
 
         assertTrue(read.await(1, TimeUnit.MINUTES));
         assertTrue(kill.waitFor() == 0);
+    }
+
+    @Test
+    void aSlowReloadEndsBeforeTheNextBegins() throws InterruptedException {
+        List<String> loaded = new CopyOnWriteArrayList<>();
+        Reloadable newer =
+                () -> {
+                    loaded.add("newer");
+                    return "newer";
+                };
+        Thread second = new Thread(() -> HangupSignal.readAgain(List.of(newer)));
+        Reloadable older =
+                () -> {
+                    second.start();
+                    while (second.isAlive() && second.getState() != Thread.State.BLOCKED) {
+                        Thread.onSpinWait();
+                    }
+                    loaded.add("older");
+                    return "older";
+                };
+
+        HangupSignal.readAgain(List.of(older));
+        second.join();
+
+        assertEquals(List.of("older", "newer"), loaded);
     }
 
     private static boolean isIgnored() throws IOException {
