@@ -2,7 +2,6 @@ package io.ashlar.dataplane.nvme;
 
 import io.ashlar.dataplane.front.Timeout;
 import io.ashlar.dataplane.nvme.protocol.AdminCommands;
-import io.ashlar.dataplane.nvme.protocol.AuthenticationCommands;
 import io.ashlar.dataplane.nvme.protocol.Command;
 import java.time.Duration;
 import java.util.Collections;
@@ -91,13 +90,12 @@ final class AdminQueue implements HostConnection.Phase {
 
     private void execute(Command command) {
         active = true;
-        AuthenticationCommands authentication = connection.authentication();
-        authentication
+        connection
                 .intercept(command)
                 .ifPresentOrElse(
                         completion -> connection.complete(command.id(), completion),
                         () -> commands.execute(command));
-        if (authentication.failed()) {
+        if (connection.authentication().failed()) {
             connection.dropWhenSent("the host failed to authenticate again");
         }
     }

@@ -3,6 +3,7 @@ package io.ashlar.dataplane.nvme;
 import io.ashlar.dataplane.front.ConnectionMetrics;
 import io.ashlar.dataplane.front.InputBuffer;
 import io.ashlar.dataplane.front.ServerClosing;
+import io.ashlar.dataplane.front.Timeout;
 import io.ashlar.dataplane.nvme.protocol.AuthenticationCommands;
 import io.ashlar.dataplane.nvme.protocol.Command;
 import io.ashlar.dataplane.nvme.protocol.Completion;
@@ -59,6 +60,8 @@ final class HostConnection extends ChannelInboundHandlerAdapter {
     private final Channel channel;
     private final SocketAddress address;
     private final ConnectionMetrics metrics;
+    private final Duration rejectionTime;
+    private final Timeout rejection = new Timeout();
     private final InputBuffer input = new InputBuffer();
     private final QueuePair queue = new QueuePair();
     private Optional<Phase> phase = Optional.empty();
@@ -66,15 +69,16 @@ final class HostConnection extends ChannelInboundHandlerAdapter {
     private long receivedBytes;
     private boolean closed;
 
-    private HostConnection(Channel channel, ConnectionMetrics metrics) {
+    private HostConnection(Channel channel, TargetContext context) {
         this.channel = channel;
         this.address = Optional.ofNullable(channel.remoteAddress()).orElse(channel.localAddress());
-        this.metrics = metrics;
+        this.metrics = context.connections();
+        this.rejectionTime = context.limits().challengeTime();
     }
 
     /** Takes over a new channel. */
     static void accept(Channel channel, TargetContext context) {
-        HostConnection connection = new HostConnection(channel, context.connections());
+        HostConnection connection = new HostConnection(channel, context);
         channel.pipeline().addLast("nvme", connection);
         connection.enter(new QueueSetup(connection, context));
     }
@@ -97,6 +101,21 @@ final class HostConnection extends ChannelInboundHandlerAdapter {
 
     void authenticateWith(AuthenticationCommands commands) {
         authentication = commands;
+    }
+
+    /**
+     * Calls {@link AuthenticationCommands#intercept} for a queue that is in service. A host whose
+     * re-authentication has failed must not keep the queue by never fetching the failure message.
+     */
+    Optional<Completion> intercept(Command command) {
+        Optional<Completion> completion = authentication.intercept(command);
+        if (completion.isPresent() && authentication.rejected() && !rejection.running()) {
+            rejection.start(
+                    channel.eventLoop(),
+                    rejectionTime,
+                    () -> drop("the host failed to authenticate again"));
+        }
+        return completion;
     }
 
     long receivedBytes() {
@@ -209,6 +228,7 @@ final class HostConnection extends ChannelInboundHandlerAdapter {
     private void end() {
         if (!closed) {
             closed = true;
+            rejection.cancel();
             input.release();
             phase.ifPresent(Phase::closed);
         }

@@ -145,12 +145,14 @@ final class IoQueue implements HostConnection.Phase, ConnectionFlow.Requests, By
     private void park(Command command) {
         IoRequest request =
                 connection
-                        .authentication()
                         .intercept(command)
                         .<IoRequest>map(IoRequest.Answered::new)
                         .orElseGet(() -> parser.parse(command));
         if (connection.authentication().failed()) {
-            connection.drop("the host failed to authenticate again");
+            if (!isSending() && request instanceof IoRequest.Answered(Completion failure)) {
+                connection.complete(command.id(), failure);
+            }
+            connection.dropWhenSent("the host failed to authenticate again");
         } else if (!parked.offer(new IoCommand(command.id(), request, command.data()))) {
             parked.offer(new IoCommand(command.id(), NO_MEMORY, command.data()));
         }

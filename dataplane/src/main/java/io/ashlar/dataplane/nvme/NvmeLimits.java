@@ -10,7 +10,8 @@ import java.time.Duration;
  * @param handshakes the most connections that have not completed Connect and authentication; a new
  *     one evicts the oldest. Discovery controllers have a separate limit of the same size
  * @param handshakeTime the time for Connect and authentication, which includes a takeover
- * @param challengeTime the time within which a host must answer a challenge, or finish a shutdown
+ * @param challengeTime the time within which a host must answer a challenge, finish a shutdown, or
+ *     fetch the failure of a re-authentication
  * @param noRouteTime how long a path may lack a route before it is reported as inaccessible
  * @param attachPause the pause between two attempts to attach an inaccessible path again
  * @param discoveryPoll how often a discovery controller checks its log for changes

@@ -18,12 +18,16 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The first phase of a connection: Connect and authentication. It creates or finds the queue's
  * controller, and moves the connection to the loop of that controller's volume.
  */
 final class QueueSetup implements HostConnection.Phase {
+
+    private static final Logger LOG = LoggerFactory.getLogger(QueueSetup.class);
 
     /** Setup and admin replies are small, so a host that does not read them ties up little. */
     private static final WriteBufferWaterMark UNSENT = new WriteBufferWaterMark(16 << 10, 32 << 10);
@@ -40,6 +44,7 @@ final class QueueSetup implements HostConnection.Phase {
     /** Begins the next phase. It is present from Connect until the host has authenticated. */
     private Optional<Runnable> nextPhase = Optional.empty();
 
+    private String hostNqn = "";
     private Runnable onClose = () -> {};
     private boolean finished;
 
@@ -97,6 +102,11 @@ final class QueueSetup implements HostConnection.Phase {
 
     @Override
     public void closed() {
+        if (!connection.authentication().succeeded() && !connection.authentication().rejected()) {
+            LOG.warn(
+                    "NVMe host {} failed to authenticate: its connection ended first; it may have no secret",
+                    hostNqn);
+        }
         finish();
         onClose.run();
     }
@@ -255,6 +265,7 @@ final class QueueSetup implements HostConnection.Phase {
         AuthenticationCommands authentication =
                 new AuthenticationCommands(
                         context.secrets().begin(connect.hostNqn(), connect.subsystemNqn()));
+        hostNqn = connect.hostNqn();
         connection.authenticateWith(authentication);
         connection.queue().connected(connect);
         connection.complete(

@@ -188,6 +188,11 @@ final class ConnectTest {
 
     private static final class Unanswered implements Authentication {
         @Override
+        public boolean rejected() {
+            return false;
+        }
+
+        @Override
         public State state() {
             return State.IN_PROGRESS;
         }

@@ -61,6 +61,12 @@ public final class NvmeTestServer implements SubsystemDirectory, AutoCloseable {
         this(secrets, PATIENT, NbdLimits.standard().inFlight());
     }
 
+    /** Starts a target that does not wait for a host to fetch a failure message. */
+    public static NvmeTestServer withoutChallengeTime(HostSecrets secrets) {
+        NvmeLimits limits = new NvmeLimits(8, 8, NEVER, SOON, NEVER, SOON, NEVER);
+        return new NvmeTestServer(secrets, limits, NbdLimits.standard().inFlight());
+    }
+
     NvmeTestServer(HostSecrets secrets, NvmeLimits limits, InFlightLimits inFlight) {
         ClientResources resources =
                 new ClientResources(inFlight, VolumeLoads.standard(new VolumeActivity()), metrics);

@@ -74,6 +74,11 @@ final class DhHmacChap implements Authentication {
     }
 
     @Override
+    public boolean rejected() {
+        return step instanceof DeliverFailure;
+    }
+
+    @Override
     public void send(byte[] message) {
         if (step instanceof AwaitNegotiate) {
             transactionId = Messages.transaction(message);

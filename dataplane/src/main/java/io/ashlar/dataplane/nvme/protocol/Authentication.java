@@ -22,6 +22,9 @@ public interface Authentication {
 
     State state();
 
+    /** Whether the exchange has failed, even if the host has not fetched the failure message. */
+    boolean rejected();
+
     /** Takes the payload of an Authentication Send command. */
     void send(byte[] message);
 

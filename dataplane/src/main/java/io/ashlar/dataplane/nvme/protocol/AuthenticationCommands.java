@@ -25,6 +25,11 @@ public final class AuthenticationCommands {
         return exchange.isEmpty() || exchange.get().state() == Authentication.State.SUCCEEDED;
     }
 
+    /** See {@link Authentication#rejected}. */
+    public boolean rejected() {
+        return exchange.isPresent() && exchange.get().rejected();
+    }
+
     /** Returns whether the connection must be closed. */
     public boolean failed() {
         return exchange.isPresent() && exchange.get().state() == Authentication.State.FAILED;

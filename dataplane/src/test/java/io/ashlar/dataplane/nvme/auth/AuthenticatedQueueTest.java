@@ -3,6 +3,10 @@ package io.ashlar.dataplane.nvme.auth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import io.ashlar.dataplane.Await;
 import io.ashlar.dataplane.nvme.HostPdus;
 import io.ashlar.dataplane.nvme.NvmeTestServer;
@@ -11,9 +15,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** Authenticates the queues of a controller over TCP. */
 class AuthenticatedQueueTest {
@@ -23,6 +30,7 @@ class AuthenticatedQueueTest {
     private static final int AUTHENTICATION_REQUIRED = 0x4191;
     private static final int ANY_CONTROLLER = 0xffff;
 
+    private final SecretsFile secrets;
     private final NvmeTestServer server;
     private final String subsystem;
     private final ChapHost host;
@@ -31,7 +39,8 @@ class AuthenticatedQueueTest {
     AuthenticatedQueueTest(@TempDir Path folder) throws IOException {
         Path file = Files.createTempFile(folder, "secrets", ""); // readable only by its owner
         Files.writeString(file, String.join(" ", ChapHost.NQN, SECRET, CONTROLLER_SECRET));
-        server = new NvmeTestServer(SecretsFile.open(file, false));
+        secrets = SecretsFile.open(file, false);
+        server = new NvmeTestServer(secrets);
         subsystem = server.add(1 << 20).nqn().toString();
         host = new ChapHost(subsystem, SECRET, CONTROLLER_SECRET);
         stranger = new ChapHost(subsystem, CONTROLLER_SECRET, "");
@@ -122,6 +131,59 @@ class AuthenticatedQueueTest {
         try (RawQueue admin = new RawQueue(server.address(), false)) {
             connect(admin, 0, ANY_CONTROLLER);
             assertRefusesTheStranger(admin);
+        }
+    }
+
+    @Test
+    void anIoQueueSendsTheFailureOfAReauthentication() throws IOException {
+        try (RawQueue admin = new RawQueue(server.address(), false);
+                RawQueue io = new RawQueue(server.address(), false)) {
+            int controller = connect(admin, 0, ANY_CONTROLLER);
+            authenticate(admin);
+            assertEquals(0, enable(admin));
+            ByteBuffer status = HostPdus.fabrics(4, 0).putInt(44, 0x1c);
+            Await.until(() -> (admin.call(status).result() & 1) != 0);
+            connect(io, 1, controller);
+            authenticate(io);
+            assertRefusesTheStranger(io);
+        }
+    }
+
+    @Test
+    void aFailedReauthenticationEndsAQueueWhoseHostNeverFetchesTheFailure() throws IOException {
+        try (NvmeTestServer strict = NvmeTestServer.withoutChallengeTime(secrets);
+                RawQueue admin = new RawQueue(strict.address(), false)) {
+            assertEquals(subsystem, strict.add(1 << 20).nqn().toString());
+            connect(admin, 0, ANY_CONTROLLER);
+            authenticate(admin);
+            send(admin, ChapHost.negotiate());
+            send(admin, stranger.reply(receive(admin)));
+            admin.assertClosed();
+        }
+    }
+
+    @Test
+    void logsAHostThatLeavesWithoutAnAttempt() throws IOException {
+        List<String> lines = new CopyOnWriteArrayList<>();
+        AppenderBase<ILoggingEvent> appender =
+                new AppenderBase<>() {
+                    @Override
+                    protected void append(ILoggingEvent event) {
+                        lines.add(event.getFormattedMessage());
+                    }
+                };
+        appender.start();
+        Logger log = (Logger) LoggerFactory.getLogger("io.ashlar.dataplane.nvme.QueueSetup");
+        log.setLevel(Level.WARN);
+        log.addAppender(appender);
+        try {
+            try (RawQueue admin = new RawQueue(server.address(), false)) {
+                connect(admin, 0, ANY_CONTROLLER);
+            }
+            String wanted = "NVMe host " + ChapHost.NQN + " failed to authenticate";
+            Await.until(() -> lines.stream().anyMatch(line -> line.startsWith(wanted)));
+        } finally {
+            log.detachAppender(appender);
         }
     }
 }
