@@ -20,11 +20,13 @@ import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -35,12 +37,18 @@ import java.util.function.UnaryOperator;
  */
 final class SubsystemCatalog implements SubsystemDirectory {
 
+    /** For discovery and for attaches each. The metadata client allows 64 requests in all. */
+    private static final int MAX_QUERIES_IN_FLIGHT = 8;
+
+    private static final int MAX_QUERIES_WAITING = 2048;
+    private static final Duration QUERY_WAIT = Duration.ofSeconds(5);
+
     private final ClusterId cluster;
-    private final MetadataClient client;
+    private final BoundedQueries discoveries;
     private final VolumeLookup<VolumeId> lookup;
     private final VolumeOpener opener;
     private final Supplier<Optional<NvmePort>> ownPort;
-    private final SnapshotAttachments snapshots = new SnapshotAttachments(this::published);
+    private final SnapshotAttachments snapshots;
 
     /** Creates a catalog. {@code ownPort} returns this server's port, once it is recorded. */
     SubsystemCatalog(
@@ -50,10 +58,16 @@ final class SubsystemCatalog implements SubsystemDirectory {
             VolumeOpener opener,
             Supplier<Optional<NvmePort>> ownPort) {
         this.cluster = cluster;
-        this.client = client;
-        this.lookup = new VolumeLookup<>(client, placements);
+        this.discoveries = bounded(client);
+        this.lookup = new VolumeLookup<>(bounded(client)::ask, placements);
+        this.snapshots = new SnapshotAttachments(host -> published(client::ask, host));
         this.opener = opener;
         this.ownPort = ownPort;
+    }
+
+    private static BoundedQueries bounded(MetadataClient client) {
+        return new BoundedQueries(
+                client::ask, MAX_QUERIES_IN_FLIGHT, MAX_QUERIES_WAITING, QUERY_WAIT);
     }
 
     /** See {@link SnapshotAttachments#poll}. */
@@ -66,7 +80,7 @@ final class SubsystemCatalog implements SubsystemDirectory {
         Thread.startVirtualThread(() -> {
             List<Port> ports;
             try {
-                ports = ports(published(hostNqn));
+                ports = ports(published(discoveries::ask, hostNqn));
             } catch (StorageException e) {
                 reply.failed(e.code(), String.valueOf(e.getMessage()));
                 return;
@@ -75,8 +89,8 @@ final class SubsystemCatalog implements SubsystemDirectory {
         });
     }
 
-    private List<Answer.Subsystem> published(String hostNqn) {
-        return switch (client.ask(new Query.ListSubsystems(hostNqn))) {
+    private static List<Answer.Subsystem> published(Function<Query, Answer> metadata, String hostNqn) {
+        return switch (metadata.apply(new Query.ListSubsystems(hostNqn))) {
             case Answer.Subsystems found -> found.subsystems();
             case Answer.Rejected rejected ->
                     throw new StorageException(rejected.code(), rejected.message());

@@ -39,7 +39,7 @@ final class VolumeCatalog implements VolumeDirectory {
 
     VolumeCatalog(MetadataClient client, Placements placements, VolumeOpener opener) {
         this.client = client;
-        this.lookup = new VolumeLookup<>(client, placements);
+        this.lookup = new VolumeLookup<>(client::ask, placements);
         this.opener = opener;
     }
 

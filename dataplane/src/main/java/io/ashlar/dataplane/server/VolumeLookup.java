@@ -6,7 +6,6 @@ import io.ashlar.dataplane.shard.Placements;
 import io.ashlar.dataplane.shard.Shard;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.VolumeView;
@@ -17,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Reads a volume's metadata for a client that wants to attach it. If this server already
@@ -38,12 +38,12 @@ final class VolumeLookup<K> {
      */
     record Found(VolumeView view, boolean current) {}
 
-    private final MetadataClient client;
+    private final Function<Query, Answer> metadata;
     private final Placements placements;
     private final Map<K, VolumeView> attachedBefore = new ConcurrentHashMap<>();
 
-    VolumeLookup(MetadataClient client, Placements placements) {
-        this.client = client;
+    VolumeLookup(Function<Query, Answer> metadata, Placements placements) {
+        this.metadata = metadata;
         this.placements = placements;
     }
 
@@ -143,7 +143,7 @@ final class VolumeLookup<K> {
         Thread.startVirtualThread(() -> {
             Answer answer;
             try {
-                answer = client.ask(query);
+                answer = metadata.apply(query);
             } catch (StorageException e) {
                 failed.accept(e.code(), String.valueOf(e.getMessage()));
                 return;
