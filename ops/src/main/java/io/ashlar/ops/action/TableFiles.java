@@ -11,6 +11,7 @@ import io.ashlar.metadata.table.MemoryTables;
 import io.ashlar.ops.report.CheckReport;
 import io.ashlar.ops.report.RebuildReport;
 import io.ashlar.ops.tables.Agreement;
+import io.ashlar.ops.tables.BlockSizes;
 import io.ashlar.ops.tables.Rebuild;
 import io.ashlar.ops.tables.Survey;
 import io.ashlar.ops.tables.TableExport;
@@ -76,12 +77,13 @@ public final class TableFiles {
      * required decisions.
      */
     public static RebuildReport rebuild(
-            List<Path> descriptions, Rebuild.Answers answers, Optional<Path> out) {
+            List<Path> descriptions, Rebuild.Answers answers, BlockSizes blockSizes, Optional<Path> out) {
         Rebuild.Result result =
                 Rebuild.of(descriptions.stream().map(Survey::read).toList(), answers);
+        List<TableRow> rows = result.open() ? List.of() : blockSizes.applyTo(result.rows());
         boolean writes = out.isPresent() && !result.open();
         if (writes) {
-            TableText.write(out.get(), TableText.Source.DEVICES, to -> result.rows().forEach(to));
+            TableText.write(out.get(), TableText.Source.DEVICES, rows::forEach);
         }
         return new RebuildReport(
                 result.devicesOpen(),

@@ -2,8 +2,11 @@ package io.ashlar.ops.cli;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.ops.tables.BlockSizes;
 import io.ashlar.ops.tables.Rebuild;
 import io.ashlar.ops.tables.Rebuild.Missing;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import picocli.CommandLine.Option;
 
@@ -51,6 +54,18 @@ final class RebuildOptions {
             paramLabel = "VOLUME",
             description = "The ids of volumes to leave out of the tables, which deletes them.")
     private Set<Long> leftOut = Set.of();
+
+    @Option(
+            names = "--block-size",
+            split = ",",
+            paramLabel = "NAME=BYTES",
+            description =
+                    "The block size of a volume or clone, such as db=4096. Devices do not record it, so all others get 512.")
+    private Map<String, Integer> blockSizes = new HashMap<>();
+
+    BlockSizes blockSizes() {
+        return new BlockSizes(blockSizes);
+    }
 
     Rebuild.Answers answers() {
         if (allDevices && missingDevices) {

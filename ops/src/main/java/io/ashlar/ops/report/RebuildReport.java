@@ -70,6 +70,8 @@ public record RebuildReport(
         return text.append(
                         "%d volumes with %d mirrors can be recovered.%n"
                                 .formatted(volumes, mirrors))
+                .append(
+                        "Devices do not record block sizes: volumes get 512 bytes, unless you pass --block-size NAME=4096.\n")
                 .append(end())
                 .toString();
     }

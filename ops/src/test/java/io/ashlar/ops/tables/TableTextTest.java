@@ -15,9 +15,12 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Catalog;
+import io.ashlar.metadata.catalog.TableCopy;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.MemoryTables;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -64,6 +67,9 @@ class TableTextTest {
                             new UUID(5, i), "volume-" + i, 1 << 30, 0, new VolumePolicy(3, 1)));
         }
         catalog.submit(
+                new Command.CreateVolume(
+                        new UUID(5, 40), "large", 1 << 30, 0, new VolumePolicy(3, 1), 4096));
+        catalog.submit(
                 new Command.PlanSnapshots(
                         new UUID(6, 6),
                         List.of(new Command.WantedSnapshot("volume-7", "monday")),
@@ -84,6 +90,19 @@ class TableTextTest {
     void everyRowSurvivesARoundTrip() {
         assertTrue(rows.size() > 50, "too few rows to say anything: " + rows.size());
         assertEquals(rows, read());
+    }
+
+    @Test
+    void aVolumeKeepsItsBlockSize() {
+        MemoryTables tables = new MemoryTables();
+        read().forEach(row -> TableCopy.put(tables, row));
+        TableCopy.complete(tables);
+        assertEquals(
+                List.of("large"),
+                tables.volumes().rows().stream()
+                        .filter(volume -> volume.blockBytes() == 4096)
+                        .map(VolumeRow::name)
+                        .toList());
     }
 
     @Test
