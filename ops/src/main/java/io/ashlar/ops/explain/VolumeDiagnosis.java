@@ -38,8 +38,14 @@ public final class VolumeDiagnosis {
     public static Explanation of(VolumeView view, ClusterTables cluster) {
         VolumeDiagnosis diagnosis = new VolumeDiagnosis(view, cluster);
         diagnosis.examine();
+        NvmeDiagnosis nvme = new NvmeDiagnosis(view, cluster);
+        List<Finding> findings = diagnosis.findings();
+        nvme.finding().ifPresent(findings::add);
+        String outlook = diagnosis.outlook();
         return Explanation.of(
-                "volume " + view.volume().name(), diagnosis.findings(), diagnosis.outlook());
+                "volume " + view.volume().name(),
+                findings,
+                outlook.isEmpty() ? "" : (outlook + " " + nvme.outlook()).strip());
     }
 
     /** The findings for a volume, by cause. */

@@ -114,6 +114,27 @@ class ExplanationTest {
     }
 
     @Test
+    void namesTheNvmePathsOfAPublishedVolumeAndThoseThatAreDown() {
+        reportKeys(Set.of());
+        for (int i = 1; i <= 2; i++) {
+            Optional<HostPort> address = Optional.of(new HostPort("127.0.0.1", 4420 + i));
+            catalog.submit(new Command.AdvertiseNvme(new Holder(server(i), i), address));
+        }
+        assertEquals("The volume tolerates the failure of 1 more server.", volume().outlook());
+        catalog.submit(new Command.PublishVolume("db", "nqn.host", false, false));
+        assertEquals(List.of(), volume().findings());
+        assertTrue(
+                volume().outlook()
+                        .endsWith("at 127.0.0.1:4421 (server-1), 127.0.0.1:4422 (server-2)."),
+                volume().outlook());
+
+        expire(server(1));
+        assertEquals("127.0.0.1:4421 (server-1) is down", finding("1 of 2 paths").why());
+        catalog.submit(new Command.AdvertiseNvme(new Holder(server(2), 2), Optional.empty()));
+        assertEquals(Urgency.STOPPED, finding("NVMe hosts have no path").urgency());
+    }
+
+    @Test
     void anIdleVolumeOnADeadServerIsAtRisk() {
         ServerId gone = holderOf(1);
         expire(gone);
