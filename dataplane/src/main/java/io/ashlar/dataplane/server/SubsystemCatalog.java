@@ -89,7 +89,8 @@ final class SubsystemCatalog implements SubsystemDirectory {
         });
     }
 
-    private static List<Answer.Subsystem> published(Function<Query, Answer> metadata, String hostNqn) {
+    private static List<Answer.Subsystem> published(
+            Function<Query, Answer> metadata, String hostNqn) {
         return switch (metadata.apply(new Query.ListSubsystems(hostNqn))) {
             case Answer.Subsystems found -> found.subsystems();
             case Answer.Rejected rejected ->

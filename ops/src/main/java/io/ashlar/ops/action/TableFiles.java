@@ -77,7 +77,10 @@ public final class TableFiles {
      * required decisions.
      */
     public static RebuildReport rebuild(
-            List<Path> descriptions, Rebuild.Answers answers, BlockSizes blockSizes, Optional<Path> out) {
+            List<Path> descriptions,
+            Rebuild.Answers answers,
+            BlockSizes blockSizes,
+            Optional<Path> out) {
         Rebuild.Result result =
                 Rebuild.of(descriptions.stream().map(Survey::read).toList(), answers);
         List<TableRow> rows = result.open() ? List.of() : blockSizes.applyTo(result.rows());

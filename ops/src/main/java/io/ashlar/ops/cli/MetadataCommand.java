@@ -327,7 +327,8 @@ final class MetadataCommand implements Runnable {
                                     "The file for the rebuilt tables. Without it, the command only reports.")
                     Optional<Path> out,
             @Mixin RebuildOptions options) {
-        RebuildReport report = TableFiles.rebuild(descriptions, options.answers(), options.blockSizes(), out);
+        RebuildReport report =
+                TableFiles.rebuild(descriptions, options.answers(), options.blockSizes(), out);
         session.print(report);
         return report.open() ? ExitCode.SOFTWARE : ExitCode.OK;
     }

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.nvme.auth;
 
-import io.ashlar.dataplane.nvme.protocol.Authentication;
 import java.util.Optional;
 import java.util.Set;
 

@@ -45,7 +45,8 @@ final class Messages {
             case NEGOTIATE -> negotiate(message);
             case REPLY -> reply(message);
             case HOST_SUCCESS -> new HostMessage.Success(transaction(message.bytes()));
-            case HOST_FAILURE -> new HostMessage.Failure(transaction(message.bytes()), message.u8(7));
+            case HOST_FAILURE ->
+                    new HostMessage.Failure(transaction(message.bytes()), message.u8(7));
             default -> throw new Rejection(Explanation.INCORRECT_MESSAGE, "unknown message");
         };
     }
@@ -135,9 +136,7 @@ final class Messages {
     }
 
     private static Fields start(int kind, int transaction, int bytes) {
-        return new Fields(bytes)
-                .u16(0, kind)
-                .u16(4, transaction);
+        return new Fields(bytes).u16(0, kind).u16(4, transaction);
     }
 
     private static void require(Fields message, int bytes) throws Rejection {

@@ -26,7 +26,9 @@ final class Transaction {
     private final BigInteger exponent;
     private final Challenge challenge;
 
-    /** Selects the parameters. The null group is used only if the host offers no other known one. */
+    /**
+     * Selects the parameters. The null group is used only if the host offers no other known one.
+     */
     Transaction(HostMessage.Negotiate offer, String hostNqn, String subsystemNqn, Random random)
             throws Rejection {
         this.id = offer.transaction();
