@@ -44,7 +44,11 @@ public enum ErrorCode {
      */
     LOST_UNFLUSHED(16),
     /** The volume is encrypted, and its master key is not available. */
-    LOCKED(17);
+    LOCKED(17),
+    /** The API token is revoked or expired, or its role or prefix does not allow the request. */
+    DENIED(18),
+    /** The change would exceed the quota of the API token. */
+    OVER_QUOTA(19);
 
     private final int number;
 

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.api;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.KnownIds;
@@ -17,13 +18,16 @@ import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.MoveView;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.NvmePort;
+import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.TableRow;
+import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeRow;
@@ -537,6 +541,39 @@ public sealed interface Answer {
         /** Copies the list. */
         public Subsystem {
             ports = List.copyOf(ports);
+        }
+    }
+
+    /**
+     * API tokens, sorted by name.
+     *
+     * @param usage what the volumes under each token's prefix use, in the same order; zero for a
+     *     token that has neither a prefix nor a quota
+     * @param nowMillis the leader's clock, in ms since 1970
+     */
+    @Internal
+    record Tokens(List<TokenRow> tokens, List<Quota> usage, long nowMillis) implements Answer {
+
+        /** Copies the lists. */
+        public Tokens {
+            tokens = List.copyOf(tokens);
+            usage = List.copyOf(usage);
+        }
+    }
+
+    /**
+     * Long operations, newest first.
+     *
+     * @param started for {@code StartOperation}, whether the running attempt is that caller's
+     * @param nowMillis the leader's clock, in ms since 1970
+     */
+    @Internal
+    record Operations(List<OperationRow> operations, boolean started, long nowMillis)
+            implements Answer {
+
+        /** Copies the list. */
+        public Operations {
+            operations = List.copyOf(operations);
         }
     }
 }

@@ -1,7 +1,9 @@
 package io.ashlar.metadata.api;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Period;
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
@@ -18,15 +20,25 @@ import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.InSyncMirror;
+import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.MaintenanceWindow;
 import io.ashlar.metadata.model.MirrorMove;
+import io.ashlar.metadata.model.OperationAttempt;
+import io.ashlar.metadata.model.OperationRow;
+import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.RequestKey;
+import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 
 /**
@@ -45,6 +57,7 @@ public sealed interface Command {
      * @param request an idempotency key chosen by the caller: repeating it creates no second volume
      * @param extentBytes the extent size; 0 for the default of 16 GiB
      * @param blockBytes the logical block size for NVMe hosts, 512 or 4096
+     * @param labels the volume's first labels
      */
     record CreateVolume(
             UUID request,
@@ -52,13 +65,36 @@ public sealed interface Command {
             long sizeBytes,
             long extentBytes,
             VolumePolicy policy,
-            int blockBytes)
+            int blockBytes,
+            Map<String, String> labels)
             implements Command {
+
+        /** Copies and sorts the labels. */
+        public CreateVolume {
+            labels = Labels.sorted(labels);
+        }
+
+        /** Creates a command for a volume without labels. */
+        public CreateVolume(
+                UUID request,
+                String name,
+                long sizeBytes,
+                long extentBytes,
+                VolumePolicy policy,
+                int blockBytes) {
+            this(request, name, sizeBytes, extentBytes, policy, blockBytes, Map.of());
+        }
 
         /** Creates a command for a volume with the default block size. */
         public CreateVolume(
                 UUID request, String name, long sizeBytes, long extentBytes, VolumePolicy policy) {
             this(request, name, sizeBytes, extentBytes, policy, VolumeRow.DEFAULT_BLOCK_BYTES);
+        }
+
+        /** Returns a copy with these labels. */
+        public CreateVolume withLabels(Map<String, String> next) {
+            return new CreateVolume(
+                    request, name, sizeBytes, extentBytes, policy, blockBytes, next);
         }
     }
 
@@ -315,6 +351,7 @@ public sealed interface Command {
      * @param name the name of the clone
      * @param sizeBytes the size of the clone, or 0 to use the snapshot's size; bytes beyond the
      *     snapshot's size read as zeros
+     * @param labels the clone's first labels; it inherits none
      */
     record CloneSnapshot(
             UUID request,
@@ -322,8 +359,31 @@ public sealed interface Command {
             String snapshot,
             String name,
             long sizeBytes,
-            VolumePolicy policy)
-            implements Command {}
+            VolumePolicy policy,
+            Map<String, String> labels)
+            implements Command {
+
+        /** Copies and sorts the labels. */
+        public CloneSnapshot {
+            labels = Labels.sorted(labels);
+        }
+
+        /** Creates a command for a clone without labels. */
+        public CloneSnapshot(
+                UUID request,
+                String volume,
+                String snapshot,
+                String name,
+                long sizeBytes,
+                VolumePolicy policy) {
+            this(request, volume, snapshot, name, sizeBytes, policy, Map.of());
+        }
+
+        /** Returns a copy with these labels. */
+        public CloneSnapshot withLabels(Map<String, String> next) {
+            return new CloneSnapshot(request, volume, snapshot, name, sizeBytes, policy, next);
+        }
+    }
 
     /**
      * A coordinator reports that a clone has durably copied all data from its parent snapshot.
@@ -613,4 +673,97 @@ public sealed interface Command {
             retiring = List.copyOf(retiring);
         }
     }
+
+    /**
+     * Renames a volume, which keeps its id. If NBD clients may know the old name, it stays reserved
+     * as a former name, under which they still reach the volume. Answered with {@code Volume}.
+     *
+     * @param newName the new name, which may equal the current one
+     * @param force whether to free the old name and all former names instead. This is refused while
+     *     NBD clients or a backup job may be using the volume
+     */
+    @Internal
+    record RenameVolume(String name, String newName, boolean force) implements Command {}
+
+    /**
+     * Sets some labels of a volume and removes others. Answered with {@code Volume}.
+     *
+     * @param remove the keys to remove, which need not exist
+     */
+    @Internal
+    record SetLabels(String volume, Map<String, String> set, Set<String> remove)
+            implements Command {
+
+        /** Copies and sorts the collections. */
+        public SetLabels {
+            set = Labels.sorted(set);
+            remove = Collections.unmodifiableSet(new TreeSet<>(Set.copyOf(remove)));
+        }
+    }
+
+    /**
+     * Creates an API token. Answered with {@code Tokens}, also if it is repeated with the same
+     * hash.
+     *
+     * @param hash the SHA-256 of the secret, in lower-case hex
+     * @param lifetime the time until it expires, at most 3,650 days
+     */
+    @Internal
+    record CreateToken(
+            String name, String hash, Role role, String prefix, Quota quota, Duration lifetime)
+            implements Command {}
+
+    /** Removes an API token, with its receipts and operations. */
+    @Internal
+    record RevokeToken(String name) implements Command {}
+
+    /**
+     * Runs a command with the rights of an API token, and gets that command's answer. The token's
+     * role, prefix and quota are checked atomically with the change: the answer is {@code DENIED}
+     * or {@code OVER_QUOTA} if they do not allow it.
+     *
+     * @param token the token's id
+     * @param key if present, a repetition has no effect and is answered from the current rows. It
+     *     is ignored for {@link StartOperation}, whose id serves that purpose
+     * @param attempt if present, the answer is {@code FENCED} unless that attempt is running
+     */
+    @Internal
+    record OnBehalf(
+            long token,
+            Optional<RequestKey> key,
+            Optional<OperationAttempt> attempt,
+            Command command)
+            implements Command {}
+
+    /**
+     * Only inside {@link OnBehalf}: records a cluster event for a request that changes no table.
+     *
+     * @param text one line of at most 500 characters that says what the token did
+     */
+    @Internal
+    record RecordRequest(String volume, String text) implements Command {}
+
+    /**
+     * Only inside {@link OnBehalf}: starts a new operation, or the next attempt of one that failed
+     * or was interrupted. Otherwise it changes nothing. Answered with {@code Operations}.
+     *
+     * @param kind a name for what it does, such as {@code restore}
+     * @param starter a random id, the same only when the command is sent again after a lost reply
+     */
+    @Internal
+    record StartOperation(UUID id, long fingerprint, String kind, String volume, UUID starter)
+            implements Command {}
+
+    /**
+     * Reports the progress or the end of an operation. Refused with {@code FENCED} if that attempt
+     * is not running, unless it has already ended in this state.
+     */
+    @Internal
+    record UpdateOperation(
+            OperationAttempt attempt,
+            OperationRow.State state,
+            double progress,
+            String result,
+            Optional<ErrorCode> error)
+            implements Command {}
 }

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.api;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
@@ -45,8 +46,14 @@ public sealed interface Query {
      * Reads a volume by name.
      *
      * @param retained whether to find a deleted volume too, if its snapshots were kept
+     * @param former whether to find a renamed volume by a former name too, as NBD clients do
      */
-    record ShowVolume(String name, boolean retained) implements Query {
+    record ShowVolume(String name, boolean retained, boolean former) implements Query {
+
+        /** Reads a volume by its current name. */
+        public ShowVolume(String name, boolean retained) {
+            this(name, retained, false);
+        }
 
         /** Reads a volume that is not deleted. */
         public ShowVolume(String name) {
@@ -252,4 +259,24 @@ public sealed interface Query {
      * Subsystems}.
      */
     record ListSubsystems(String hostNqn) implements Query {}
+
+    /** Lists all API tokens, including expired ones. Answered with {@code Tokens}. */
+    @Internal
+    record ListTokens() implements Query {}
+
+    /**
+     * Lists operations, newest first: at most 1,000, with at most 2 MiB of results. Answered with
+     * {@code Operations}.
+     *
+     * @param id the only operation to list
+     * @param token the id of the token whose operations to list; 0 for all tokens
+     */
+    @Internal
+    record ListOperations(Optional<UUID> id, long token) implements Query {
+
+        /** Lists the operations of all tokens. */
+        public ListOperations(Optional<UUID> id) {
+            this(id, 0);
+        }
+    }
 }

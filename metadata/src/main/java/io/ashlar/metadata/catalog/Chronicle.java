@@ -188,6 +188,26 @@ public final class Chronicle {
             case Event.SnapshotPublished _ -> NOTHING;
             case Event.NvmeAdvertised _ -> NOTHING;
             case Event.VolumeConfigured _ -> NOTHING;
+            case Event.VolumeRenamed e ->
+                    e.from().equals(e.to())
+                            ? NOTHING
+                            : () ->
+                                    List.of(
+                                            row(
+                                                    NewsKind.VOLUME_RENAMED,
+                                                    e.to(),
+                                                    "",
+                                                    "",
+                                                    0,
+                                                    e.from()));
+            case Event.VolumeLabelled _ -> NOTHING;
+            case Event.TokenCreated e -> TokenClusterEvents.created(e, atMillis);
+            case Event.TokenRevoked e -> TokenClusterEvents.revoked(tables, e, atMillis);
+            case Event.Delegated e ->
+                    TokenClusterEvents.delegated(tables, e, watch(e.change()), atMillis);
+            case Event.RequestRecorded _ -> NOTHING;
+            case Event.OperationStarted _ -> NOTHING;
+            case Event.OperationUpdated _ -> NOTHING;
             case Event.DeviceClassSet _ -> NOTHING;
         };
     }

@@ -16,13 +16,25 @@ import java.util.Map;
  * @param appliedIndex the last log index applied to the tables
  * @param sessionTerm how long a session lasts without a heartbeat
  * @param observed the leader's in-memory observations
+ * @param clockMillis the leader's clock now, in ms since 1970
  */
 public record GroupState(
         List<String> peers,
         String leader,
         long appliedIndex,
         Duration sessionTerm,
-        Observed observed) {
+        Observed observed,
+        long clockMillis) {
+
+    /** Creates the state at the time of the observations. */
+    public GroupState(
+            List<String> peers,
+            String leader,
+            long appliedIndex,
+            Duration sessionTerm,
+            Observed observed) {
+        this(peers, leader, appliedIndex, sessionTerm, observed, observed.nowMillis());
+    }
 
     /** Creates the state of a leader that has no observations yet. */
     public GroupState(List<String> peers, String leader, long appliedIndex, Duration sessionTerm) {
@@ -41,7 +53,13 @@ public record GroupState(
     public GroupState making(Map<DeviceId, Usage> underWay) {
         return underWay.isEmpty()
                 ? this
-                : new GroupState(peers, leader, appliedIndex, sessionTerm, observed.with(underWay));
+                : new GroupState(
+                        peers,
+                        leader,
+                        appliedIndex,
+                        sessionTerm,
+                        observed.with(underWay),
+                        clockMillis);
     }
 
     /** Copies the list. */
@@ -50,6 +68,6 @@ public record GroupState(
     }
 
     LeaderView view() {
-        return observed.view(peers);
+        return observed.view(peers, clockMillis);
     }
 }

@@ -17,6 +17,10 @@ import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.NewsRange;
 import io.ashlar.metadata.model.NewsRow;
+import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.Receipt;
+import io.ashlar.metadata.model.ReceiptNumber;
+import io.ashlar.metadata.model.ReceiptRange;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerRow;
@@ -24,7 +28,10 @@ import io.ashlar.metadata.model.ServerVolume;
 import io.ashlar.metadata.model.SnapshotHeir;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.StoredOperation;
 import io.ashlar.metadata.model.Tally;
+import io.ashlar.metadata.model.TokenKey;
+import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeExtent;
 import io.ashlar.metadata.model.VolumeRow;
@@ -184,6 +191,46 @@ record IndexedTables(Tables rows, Indexes indexes) implements Tables {
     @Override
     public Table<VolumeId, BackupRow> backups() {
         return rows.backups();
+    }
+
+    @Override
+    public Table<String, VolumeId> formerNames() {
+        return rows.formerNames();
+    }
+
+    @Override
+    public Table<Long, TokenRow> tokens() {
+        return rows.tokens();
+    }
+
+    @Override
+    public Table<String, Quota> prefixUsage() {
+        return rows.prefixUsage();
+    }
+
+    @Override
+    public Table<TokenKey, Receipt> receipts() {
+        return rows.receipts();
+    }
+
+    @Override
+    public Table<ReceiptNumber, UUID> receiptOrder() {
+        return rows.receiptOrder();
+    }
+
+    @Override
+    public Table<Long, ReceiptRange> receiptRanges() {
+        return rows.receiptRanges();
+    }
+
+    @Override
+    public Table<TokenKey, StoredOperation> operations() {
+        return rows.operations();
+    }
+
+    @Override
+    public Table<UUID, Long> operationOwners() {
+        return rows.operationOwners();
     }
 
     @Override

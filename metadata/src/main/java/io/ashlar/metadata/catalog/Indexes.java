@@ -24,9 +24,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Maintains five indexes, which let the leader of an idle cluster find that there is no work
- * without reading every row. They are derived from the other tables, and are updated in the same
- * write.
+ * Maintains six indexes, which let the leader of an idle cluster find that there is no work without
+ * reading every row. They are derived from the other tables, and are updated in the same write.
  *
  * <ul>
  *   <li>{@code placed}: the mirrors on each device
@@ -34,6 +33,7 @@ import java.util.TreeSet;
  *   <li>{@code unsettled}: the extents that may need work, such as a resync
  *   <li>{@code heirs}: the clones of each snapshot
  *   <li>{@code published}: the volumes and snapshots of each NVMe host ({@link HostIndex})
+ *   <li>{@code formerNames}: the volume that reserves each former name
  * </ul>
  */
 public final class Indexes {
@@ -58,7 +58,8 @@ public final class Indexes {
                         tables.held(),
                         tables.unsettled(),
                         tables.heirs(),
-                        tables.published());
+                        tables.published(),
+                        tables.formerNames());
         all.forEach(Indexes::clear);
         tables.putTally(tables.tally().withVolumes(0));
         Indexes indexes = new Indexes(tables);
@@ -83,6 +84,7 @@ public final class Indexes {
         cachedVolume = after;
         count(before, after);
         HostIndex.volume(tables, before, after);
+        indexFormerNames(before, after);
         replace(
                 tables.held(),
                 before.flatMap(Indexes::holderKey),
@@ -133,6 +135,15 @@ public final class Indexes {
                 LocationRow at = tables.locations().get(mirror).orElseThrow();
                 tables.placed().put(placed(at), extentAt(at));
             }
+        }
+    }
+
+    private void indexFormerNames(Optional<VolumeRow> before, Optional<VolumeRow> after) {
+        List<String> old = before.map(VolumeRow::formerNames).orElse(List.of());
+        if (!old.equals(after.map(VolumeRow::formerNames).orElse(List.of()))) {
+            old.forEach(tables.formerNames()::remove);
+            after.ifPresent(row ->
+                    row.formerNames().forEach(name -> tables.formerNames().put(name, row.id())));
         }
     }
 

@@ -66,10 +66,10 @@ public record Observed(
      * not need that list.
      */
     LeaderView view() {
-        return view(List.of());
+        return view(List.of(), nowMillis);
     }
 
-    LeaderView view(List<String> peers) {
-        return new LeaderView(peers, levels, reports, cutOff, underWay, nowMillis);
+    LeaderView view(List<String> peers, long clockMillis) {
+        return new LeaderView(peers, levels, reports, cutOff, underWay, nowMillis, clockMillis);
     }
 }

@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.balance.BalanceStatus;
@@ -10,6 +11,7 @@ import io.ashlar.metadata.catalog.query.CoordinatorWork;
 import io.ashlar.metadata.catalog.query.JobLists;
 import io.ashlar.metadata.catalog.query.MaintenanceProgress;
 import io.ashlar.metadata.catalog.query.MirrorLists;
+import io.ashlar.metadata.catalog.query.OperationLists;
 import io.ashlar.metadata.catalog.query.Problems;
 import io.ashlar.metadata.catalog.query.SnapshotLists;
 import io.ashlar.metadata.catalog.query.SubsystemLists;
@@ -17,6 +19,7 @@ import io.ashlar.metadata.catalog.query.VolumeLists;
 import io.ashlar.metadata.catalog.rules.CopyBudgetRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.SnapshotGroups;
+import io.ashlar.metadata.catalog.rules.TokenRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.NewsRange;
@@ -57,6 +60,9 @@ public final class Reader {
             case Query.ListSnapshots q -> SnapshotLists.answer(tables, q);
             case Query.ListSubsystems q -> SubsystemLists.answer(tables, q);
             case Query.AwaitSnapshots q -> SnapshotGroups.answer(tables, q.group());
+            case Query.ListTokens() ->
+                    TokenRule.answer(tables, tables.tokens().rows(), group.clockMillis());
+            case Query.ListOperations q -> OperationLists.answer(tables, group.clockMillis(), q);
             case Query.ListSchedules() -> new Answer.Schedules(tables.schedules().rows());
             case Query.ShowBalance q -> BalanceStatus.answer(tables, group.view(), q);
             case Query.ListJobs q -> JobLists.answer(tables, group.view(), q);
@@ -103,6 +109,11 @@ public final class Reader {
 
     private static Answer volume(TablesView tables, Query.ShowVolume q) {
         try {
+            Optional<VolumeId> renamed =
+                    q.former() ? tables.formerNames().get(q.name()) : Optional.empty();
+            if (renamed.isPresent()) {
+                return new Answer.Volume(Views.volume(tables, renamed.get()).orElseThrow());
+            }
             VolumeRow row =
                     q.retained()
                             ? Views.namedOrRetained(tables, q.name())

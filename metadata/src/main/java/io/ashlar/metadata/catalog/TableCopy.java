@@ -39,7 +39,8 @@ public final class TableCopy {
 
     /**
      * Emits all rows of the primary tables. Servers, devices and volumes come before the rows that
-     * depend on them.
+     * depend on them. API tokens are omitted, with their receipts and operations, so that importing
+     * an old export cannot bring back a token that was revoked since.
      */
     public static void read(TablesView tables, Consumer<? super TableRow> to) {
         to.accept(new TableRow.Cluster(tables.cluster()));
@@ -104,7 +105,25 @@ public final class TableCopy {
                         check(
                                 JobRule.isAlive(tables, volume),
                                 () -> "a backup is of volume " + volume + ", which is missing"));
+        checkFormerNames(tables);
         Indexes.rebuild(tables);
+    }
+
+    private static void checkFormerNames(Tables tables) {
+        Set<String> reserved = new HashSet<>();
+        tables.volumes()
+                .scan((_, volume) -> {
+                    for (String name : volume.formerNames()) {
+                        check(
+                                reserved.add(name) && tables.names().get(name).isEmpty(),
+                                () ->
+                                        "the former name '"
+                                                + name
+                                                + "' of volume "
+                                                + volume.id()
+                                                + " appears twice");
+                    }
+                });
     }
 
     private static void checkNvmeSlots(Tables tables) {

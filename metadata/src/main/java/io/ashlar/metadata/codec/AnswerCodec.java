@@ -36,6 +36,8 @@ final class AnswerCodec {
                             .addAllSnapshots(a.snapshots().stream().map(RowCodec::encode).toList());
             case Answer.MaintenanceStatus a -> p.setMaintenanceStatus(MaintenanceCodec.encode(a));
             case Answer.Subsystems a -> p.setSubsystems(NvmeCodec.encode(a));
+            case Answer.Tokens a -> p.setTokens(TokenCodec.encode(a));
+            case Answer.Operations a -> p.setOperations(OperationCodec.encode(a));
             case Answer.Balance a -> p.setBalance(BalanceCodec.encode(a));
             case Answer.Jobs a -> p.setJobs(JobRequestCodec.encode(a));
             case Answer.Schedules a ->
@@ -104,6 +106,8 @@ final class AnswerCodec {
                                     .toList());
             case MAINTENANCE_STATUS -> MaintenanceCodec.decode(p.getMaintenanceStatus());
             case SUBSYSTEMS -> NvmeCodec.decode(p.getSubsystems());
+            case TOKENS -> TokenCodec.decode(p.getTokens());
+            case OPERATIONS -> OperationCodec.decode(p.getOperations());
             case BALANCE -> BalanceCodec.decode(p.getBalance());
             case JOBS -> JobRequestCodec.decode(p.getJobs());
             case SCHEDULES ->

@@ -151,6 +151,15 @@ public final class CommandCodec {
             case Command.PlanMirrors c -> p.setPlanMirrors(plan(c));
             case Command.MoveMirrors c -> p.setMoveMirrors(BalanceCodec.encode(c));
             case Command.DrainDevice c -> p.setDrainDevice(BalanceCodec.encode(c));
+            case Command.RenameVolume c -> p.setRenameVolume(NamingCodec.encode(c));
+            case Command.SetLabels c -> p.setSetLabels(NamingCodec.encode(c));
+            case Command.CreateToken c -> p.setCreateToken(TokenCodec.encode(c));
+            case Command.RevokeToken c -> p.setRevokeToken(c.name());
+            case Command.OnBehalf c -> p.setOnBehalf(TokenCodec.encode(c, encode(c.command())));
+            case Command.RecordRequest c ->
+                    p.getRecordRequestBuilder().setVolume(c.volume()).setText(c.text());
+            case Command.StartOperation c -> p.setStartOperation(OperationCodec.encode(c));
+            case Command.UpdateOperation c -> p.setUpdateOperation(OperationCodec.encode(c));
             case Command.SwitchBalancer c -> p.setSwitchBalancer(c.enabled());
             case Command.Configure c -> p.setConfigure(RowCodec.encode(c.settings()));
         }
@@ -287,6 +296,17 @@ public final class CommandCodec {
             case PLAN_MIRRORS -> plan(p.getPlanMirrors());
             case MOVE_MIRRORS -> BalanceCodec.decode(p.getMoveMirrors());
             case DRAIN_DEVICE -> BalanceCodec.decode(p.getDrainDevice());
+            case RENAME_VOLUME -> NamingCodec.decode(p.getRenameVolume());
+            case SET_LABELS -> NamingCodec.decode(p.getSetLabels());
+            case CREATE_TOKEN -> TokenCodec.decode(p.getCreateToken());
+            case REVOKE_TOKEN -> new Command.RevokeToken(p.getRevokeToken());
+            case ON_BEHALF ->
+                    TokenCodec.decode(p.getOnBehalf(), decode(p.getOnBehalf().getCommand()));
+            case RECORD_REQUEST ->
+                    new Command.RecordRequest(
+                            p.getRecordRequest().getVolume(), p.getRecordRequest().getText());
+            case START_OPERATION -> OperationCodec.decode(p.getStartOperation());
+            case UPDATE_OPERATION -> OperationCodec.command(p.getUpdateOperation());
             case SWITCH_BALANCER -> new Command.SwitchBalancer(p.getSwitchBalancer());
             case CONFIGURE -> new Command.Configure(RowCodec.decode(p.getConfigure()));
             case KIND_NOT_SET -> throw Parsing.unknownKind("command");
@@ -300,7 +320,8 @@ public final class CommandCodec {
                         .setName(c.name())
                         .setSizeBytes(c.sizeBytes())
                         .setExtentBytes(c.extentBytes())
-                        .setPolicy(IdCodec.policy(c.policy()));
+                        .setPolicy(IdCodec.policy(c.policy()))
+                        .addAllLabels(NamingCodec.encode(c.labels()));
         if (c.blockBytes() != VolumeRow.DEFAULT_BLOCK_BYTES) {
             p.setBlockBytes(c.blockBytes());
         }
@@ -314,7 +335,8 @@ public final class CommandCodec {
                 p.getSizeBytes(),
                 p.getExtentBytes(),
                 IdCodec.policy(p.getPolicy()),
-                p.hasBlockBytes() ? p.getBlockBytes() : VolumeRow.DEFAULT_BLOCK_BYTES);
+                p.hasBlockBytes() ? p.getBlockBytes() : VolumeRow.DEFAULT_BLOCK_BYTES,
+                NamingCodec.labels(p.getLabelsList()));
     }
 
     private static Requests.RegisterServer register(Command.RegisterServer c) {

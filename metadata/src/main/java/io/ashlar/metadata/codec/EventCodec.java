@@ -91,7 +91,8 @@ public final class EventCodec {
                             .setVolume(e.volume().value())
                             .setLease(IdCodec.lease(e.expected()))
                             .setSnapshots(e.snapshots())
-                            .setKeepSnapshots(e.keepSnapshots());
+                            .setKeepSnapshots(e.keepSnapshots())
+                            .setName(e.name());
             case Event.SnapshotsPlanned e -> p.setSnapshotsPlanned(SnapshotCodec.encode(e));
             case Event.SnapshotTaken e -> p.setSnapshotTaken(SnapshotCodec.encode(e));
             case Event.SnapshotAdvanced e -> p.setSnapshotAdvanced(SnapshotCodec.encode(e));
@@ -172,6 +173,15 @@ public final class EventCodec {
                     p.getDeviceRemovedBuilder()
                             .setServer(e.server().name())
                             .setDevice(IdCodec.device(e.device()));
+            case Event.VolumeRenamed e -> p.setVolumeRenamed(NamingCodec.encode(e));
+            case Event.VolumeLabelled e -> p.setVolumeLabelled(NamingCodec.encode(e));
+            case Event.TokenCreated e -> p.setTokenCreated(TokenCodec.encode(e.token()));
+            case Event.TokenRevoked e -> p.setTokenRevoked(e.token());
+            case Event.Delegated e -> p.setDelegated(TokenCodec.encode(e, encode(e.change())));
+            case Event.RequestRecorded e -> p.setRequestRecorded(TokenCodec.encode(e.result()));
+            case Event.OperationStarted e ->
+                    p.setOperationStarted(OperationCodec.encode(e.operation()));
+            case Event.OperationUpdated e -> p.setOperationUpdated(OperationCodec.encode(e));
             case Event.SettingsChanged e -> p.setSettingsChanged(RowCodec.encode(e.settings()));
         }
         return p.build();
@@ -218,7 +228,8 @@ public final class EventCodec {
                             new VolumeId(p.getVolumeDeleted().getVolume()),
                             IdCodec.lease(p.getVolumeDeleted().getLease()),
                             p.getVolumeDeleted().getSnapshots(),
-                            p.getVolumeDeleted().getKeepSnapshots());
+                            p.getVolumeDeleted().getKeepSnapshots(),
+                            p.getVolumeDeleted().getName());
             case SNAPSHOTS_PLANNED -> SnapshotCodec.decode(p.getSnapshotsPlanned());
             case SNAPSHOT_TAKEN -> SnapshotCodec.decode(p.getSnapshotTaken());
             case SNAPSHOT_ADVANCED -> SnapshotCodec.decode(p.getSnapshotAdvanced());
@@ -297,6 +308,17 @@ public final class EventCodec {
                             IdCodec.device(p.getDeviceRemoved().getDevice()));
             case SETTINGS_CHANGED ->
                     new Event.SettingsChanged(RowCodec.decode(p.getSettingsChanged()));
+            case VOLUME_RENAMED -> NamingCodec.decode(p.getVolumeRenamed());
+            case VOLUME_LABELLED -> NamingCodec.decode(p.getVolumeLabelled());
+            case TOKEN_CREATED -> new Event.TokenCreated(TokenCodec.decode(p.getTokenCreated()));
+            case TOKEN_REVOKED -> new Event.TokenRevoked(p.getTokenRevoked());
+            case DELEGATED ->
+                    TokenCodec.decode(p.getDelegated(), decode(p.getDelegated().getChange()));
+            case REQUEST_RECORDED ->
+                    new Event.RequestRecorded(TokenCodec.decode(p.getRequestRecorded()));
+            case OPERATION_STARTED ->
+                    new Event.OperationStarted(OperationCodec.decode(p.getOperationStarted()));
+            case OPERATION_UPDATED -> OperationCodec.event(p.getOperationUpdated());
             case RENUMBERED, KIND_NOT_SET -> throw Parsing.unknownKind("event");
         };
     }

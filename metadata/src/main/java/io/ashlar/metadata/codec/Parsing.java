@@ -6,6 +6,7 @@ import com.google.protobuf.Parser;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.Function;
 
 /** Parses untrusted bytes. Errors name the kind of message that was expected. */
@@ -36,5 +37,13 @@ final class Parsing {
                 "a "
                         + what
                         + " of a kind that this version does not know; upgrade Ashlar on the machine that received it");
+    }
+
+    /** Returns a constant that is encoded as its index in a list. */
+    static <E> E constant(List<E> values, int number, String what) {
+        if (number < 0 || number >= values.size()) {
+            throw unknownKind(what);
+        }
+        return values.get(number);
     }
 }

@@ -46,7 +46,8 @@ public final class QueryCodec {
     private static void encode(Query query, Requests.Query.Builder p) {
         switch (query) {
             case Query.ListVolumes q -> p.setListVolumes(encode(q));
-            case Query.ShowVolume q -> p.setShowVolume(q.name()).setRetained(q.retained());
+            case Query.ShowVolume q ->
+                    p.setShowVolume(q.name()).setRetained(q.retained()).setFormer(q.former());
             case Query.ReadVolume q -> p.setReadVolume(q.volume().value());
             case Query.ListSnapshots q -> p.setListSnapshots(SnapshotCodec.encode(q));
             case Query.AwaitSnapshots q ->
@@ -54,6 +55,8 @@ public final class QueryCodec {
                             .setGroup(q.group().value())
                             .setStage(RowCodec.encode(q.stage()));
             case Query.ListSubsystems q -> p.setListSubsystems(q.hostNqn());
+            case Query.ListTokens() -> p.getListTokensBuilder();
+            case Query.ListOperations q -> p.setListOperations(OperationCodec.encode(q));
             case Query.ListSchedules() -> p.getListSchedulesBuilder();
             case Query.ShowBalance q -> p.setShowBalance(q.plan());
             case Query.ListJobs q -> p.setListJobs(JobRequestCodec.encode(q));
@@ -98,7 +101,9 @@ public final class QueryCodec {
         return switch (p.getKindCase()) {
             case LIST_VOLUMES -> new Ask.Of(decode(p.getListVolumes()));
             case SHOW_VOLUME ->
-                    new Ask.Of(new Query.ShowVolume(p.getShowVolume(), p.getRetained()));
+                    new Ask.Of(
+                            new Query.ShowVolume(
+                                    p.getShowVolume(), p.getRetained(), p.getFormer()));
             case READ_VOLUME -> new Ask.Of(new Query.ReadVolume(new VolumeId(p.getReadVolume())));
             case LIST_SNAPSHOTS -> new Ask.Of(SnapshotCodec.decode(p.getListSnapshots()));
             case AWAIT_SNAPSHOTS ->
@@ -107,6 +112,8 @@ public final class QueryCodec {
                                     new SnapshotId(p.getAwaitSnapshots().getGroup()),
                                     RowCodec.decode(p.getAwaitSnapshots().getStage())));
             case LIST_SUBSYSTEMS -> new Ask.Of(new Query.ListSubsystems(p.getListSubsystems()));
+            case LIST_TOKENS -> new Ask.Of(new Query.ListTokens());
+            case LIST_OPERATIONS -> new Ask.Of(OperationCodec.decode(p.getListOperations()));
             case LIST_SCHEDULES -> new Ask.Of(new Query.ListSchedules());
             case SHOW_BALANCE -> new Ask.Of(new Query.ShowBalance(p.getShowBalance()));
             case LIST_JOBS -> new Ask.Of(JobRequestCodec.decode(p.getListJobs()));

@@ -53,6 +53,8 @@ public final class RowCodec {
                         .setGrownIn(row.grownIn())
                         .setFlattening(row.flattening())
                         .setTrimmed(row.trimmed())
+                        .addAllLabels(NamingCodec.encode(row.labels()))
+                        .addAllFormerNames(row.formerNames())
                         .setDeleted(row.deleted());
         row.origin().ifPresent(origin -> p.setOrigin(encode(origin)));
         if (!row.publications().equals(Publications.NONE)) {
@@ -81,7 +83,9 @@ public final class RowCodec {
                 decode(p.getPublications()),
                 p.getFlattening(),
                 p.getTrimmed(),
-                p.getBlockBytes() == 0 ? VolumeRow.DEFAULT_BLOCK_BYTES : p.getBlockBytes());
+                p.getBlockBytes() == 0 ? VolumeRow.DEFAULT_BLOCK_BYTES : p.getBlockBytes(),
+                NamingCodec.labels(p.getLabelsList()),
+                p.getFormerNamesList());
     }
 
     static Rows.Publications encode(Publications all) {

@@ -118,6 +118,7 @@ final class SnapshotCodec {
                 .setName(c.name())
                 .setSizeBytes(c.sizeBytes())
                 .setPolicy(IdCodec.policy(c.policy()))
+                .addAllLabels(NamingCodec.encode(c.labels()))
                 .build();
     }
 
@@ -128,7 +129,8 @@ final class SnapshotCodec {
                 p.getSnapshot(),
                 p.getName(),
                 p.getSizeBytes(),
-                IdCodec.policy(p.getPolicy()));
+                IdCodec.policy(p.getPolicy()),
+                NamingCodec.labels(p.getLabelsList()));
     }
 
     static Events.SnapshotsPlanned encode(Event.SnapshotsPlanned e) {

@@ -1,6 +1,8 @@
 package io.ashlar.metadata.event;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
@@ -20,20 +22,28 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MaintenanceWindow;
 import io.ashlar.metadata.model.MirrorMove;
+import io.ashlar.metadata.model.OperationAttempt;
+import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.OverrideRecord;
 import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.RequestKey;
+import io.ashlar.metadata.model.RequestResult;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.StoredOperation;
+import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -57,6 +67,9 @@ public sealed interface Event {
     /** The feature level that introduced NVMe ports, publications to NVMe hosts and block sizes. */
     int NVME_LEVEL = 8;
 
+    /** The feature level that introduced API tokens, renaming and labels. */
+    int API_LEVEL = 8;
+
     /**
      * Returns the feature level that introduced this kind of event. A metadata peer halts on an
      * event above its own level, so the leader writes such an event only after all peers have
@@ -72,6 +85,11 @@ public sealed interface Event {
      */
     default Optional<Counters> numberedFrom() {
         return Optional.empty();
+    }
+
+    /** Returns the change inside a {@link Delegated} event, and any other event itself. */
+    default Event unwrapped() {
+        return this;
     }
 
     /** The cluster got its id. Precondition: it had none. */
@@ -152,6 +170,9 @@ public sealed interface Event {
         public int level() {
             if (volume.blockBytes() != VolumeRow.DEFAULT_BLOCK_BYTES) {
                 return NVME_LEVEL;
+            }
+            if (!volume.labels().isEmpty()) {
+                return API_LEVEL;
             }
             if (volume.policy().hasMirrorRules()) {
                 return 7;
@@ -242,9 +263,19 @@ public sealed interface Event {
      * @param snapshots whether the volume's snapshots are deleted with it; if false, it must have
      *     none, unless they are kept
      * @param keepSnapshots whether the snapshots that are taken outlive the volume
+     * @param name the name that the volume must have, so that a concurrent rename is detected;
+     *     empty for any. Earlier versions may ignore it, because no volume is renamed while they
+     *     run
      */
-    record VolumeDeleted(VolumeId volume, Lease expected, boolean snapshots, boolean keepSnapshots)
+    record VolumeDeleted(
+            VolumeId volume, Lease expected, boolean snapshots, boolean keepSnapshots, String name)
             implements Event {
+
+        /** Creates an event for a volume with any name. */
+        public VolumeDeleted(
+                VolumeId volume, Lease expected, boolean snapshots, boolean keepSnapshots) {
+            this(volume, expected, snapshots, keepSnapshots, "");
+        }
 
         /** Creates an event that keeps no snapshots. */
         public VolumeDeleted(VolumeId volume, Lease expected, boolean snapshots) {
@@ -734,4 +765,129 @@ public sealed interface Event {
 
     /** An operator changed the settings. */
     record SettingsChanged(ClusterSettings settings) implements Event {}
+
+    /**
+     * A volume was renamed, and its coordinator must start a new epoch. Precondition: it has the
+     * name {@code from}, and no other volume has or reserves {@code to}.
+     *
+     * @param release whether its old and former names are freed; no NBD client or backup job may
+     *     then be using it
+     */
+    @Internal
+    record VolumeRenamed(VolumeId volume, String from, String to, boolean release)
+            implements Event {
+
+        @Override
+        public int level() {
+            return API_LEVEL;
+        }
+    }
+
+    /** A volume's labels changed. Precondition: it has the expected ones. */
+    @Internal
+    record VolumeLabelled(VolumeId volume, Map<String, String> expected, Map<String, String> next)
+            implements Event {
+
+        /** Copies and sorts the maps. */
+        public VolumeLabelled {
+            expected = Labels.sorted(expected);
+            next = Labels.sorted(next);
+        }
+
+        @Override
+        public int level() {
+            return API_LEVEL;
+        }
+    }
+
+    /**
+     * An API token was created. It gets the next free id when the event is applied. Precondition:
+     * its name and hash are unused, and the table is not full.
+     */
+    @Internal
+    record TokenCreated(TokenRow token) implements Event {
+
+        @Override
+        public int level() {
+            return API_LEVEL;
+        }
+    }
+
+    /** An API token was revoked. Precondition: it exists. */
+    @Internal
+    record TokenRevoked(long token) implements Event {}
+
+    /**
+     * A change was made with an API token. Preconditions, besides those of the change: the token
+     * exists, the key has no receipt, the attempt is running, and the quota allows the change.
+     *
+     * @param atMillis the leader's clock when it checked the token, in ms since 1970
+     * @param volumes the existing volumes that the command named, which must still be inside the
+     *     token's prefix
+     * @param volume the volume for the cluster event
+     * @param text the text for the cluster event; empty to record none
+     */
+    @Internal
+    record Delegated(
+            long token,
+            Optional<RequestKey> key,
+            Optional<OperationAttempt> attempt,
+            long atMillis,
+            List<VolumeId> volumes,
+            String volume,
+            String text,
+            Event change)
+            implements Event {
+
+        /** Copies the list. */
+        public Delegated {
+            volumes = List.copyOf(volumes);
+        }
+
+        /** Returns a copy that wraps this change. */
+        public Delegated with(Event other) {
+            return new Delegated(token, key, attempt, atMillis, volumes, volume, text, other);
+        }
+
+        @Override
+        public Optional<Counters> numberedFrom() {
+            return change.numberedFrom();
+        }
+
+        @Override
+        public Event unwrapped() {
+            return change;
+        }
+
+        @Override
+        public int level() {
+            return Math.max(API_LEVEL, change.level());
+        }
+    }
+
+    /**
+     * Inside {@link Delegated}: a request changed nothing, but needs a receipt or a cluster event.
+     * Precondition: the objects of its result exist.
+     */
+    @Internal
+    record RequestRecorded(RequestResult result) implements Event {}
+
+    /**
+     * Inside {@link Delegated}: an attempt of an operation started. Precondition: it is the next
+     * attempt, the previous one has failed or is interrupted, and the token may run another
+     * operation.
+     */
+    @Internal
+    record OperationStarted(StoredOperation operation) implements Event {}
+
+    /** An operation made progress or ended. Precondition: the attempt is running. */
+    @Internal
+    record OperationUpdated(
+            OperationAttempt attempt,
+            OperationRow.State state,
+            double progress,
+            String result,
+            Optional<ErrorCode> error,
+            long atMillis)
+            implements Event {}
 }

@@ -112,5 +112,37 @@ public enum NewsKind {
     /** A device became slow. Fields: server, other (the device's path), text (its latency). */
     DEVICE_SLOW,
     /** A slow device recovered. Fields: server, other (the device's path). */
-    DEVICE_NO_LONGER_SLOW
+    DEVICE_NO_LONGER_SLOW,
+    /** A volume was renamed. Fields: volume (its new name), text (its old name). */
+    VOLUME_RENAMED,
+    /** An API token was created. Fields: text (its name), count (its expiry, in ms since 1970). */
+    TOKEN_CREATED,
+    /** An API token was revoked. Field: text (its name). */
+    TOKEN_REVOKED,
+    /**
+     * A token made a change for which no other kind can name it. Fields: volume (the first one, if
+     * any), other (the token's name), text (what it did).
+     */
+    API_REQUEST;
+
+    /** Whether the field "other" has the name of the token that made the change, if one did. */
+    public boolean namesToken() {
+        return switch (this) {
+            case VOLUME_CREATED,
+                    VOLUME_GROWN,
+                    VOLUME_DELETED,
+                    VOLUME_RENAMED,
+                    SNAPSHOT_DELETED,
+                    BACKUP_UNSCHEDULED,
+                    SERVER_DRAINING,
+                    SERVER_UNDRAINED,
+                    SERVER_REMOVED,
+                    MAINTENANCE_ENTERED,
+                    MAINTENANCE_EXITED,
+                    SETTINGS_CHANGED,
+                    API_REQUEST ->
+                    true;
+            default -> false;
+        };
+    }
 }

@@ -62,6 +62,9 @@ public record ServerReport(
      */
     public static final int NVME = 5;
 
+    /** The feature level that finds a renamed volume by its former names. */
+    public static final int RENAME = NVME;
+
     /** The feature level of servers of this version. */
     public static final int ABILITIES = NVME;
 

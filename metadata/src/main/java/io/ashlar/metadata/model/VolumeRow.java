@@ -3,6 +3,7 @@ package io.ashlar.metadata.model;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.VolumeId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -17,7 +18,7 @@ import java.util.stream.Stream;
  * @param extents the extents, in the order of their offsets
  * @param policy the volume's redundancy, rate limits and encryption key
  * @param lease the volume's current coordinator and epoch
- * @param grownIn the lease epoch during which the size, the policy or the list of permitted nodes
+ * @param grownIn the lease epoch during which the name, size, policy or list of permitted nodes
  *     last changed; 0 if none of them ever changed. The coordinator of that epoch still works with
  *     the old values
  * @param origin the parent snapshot of a clone, which supplies its unwritten blocks; empty for any
@@ -28,6 +29,9 @@ import java.util.stream.Stream;
  * @param trimmed whether this deleted volume has freed the blocks that no snapshot needs
  * @param blockBytes the logical block size that NVMe hosts see, 512 or 4096. It never changes, and
  *     also applies to the volume's snapshots
+ * @param labels the keys and values that users attached to it, sorted by key
+ * @param formerNames its earlier names that are still reserved, oldest first. NBD clients reach it
+ *     under these too, and no other volume can take them
  */
 public record VolumeRow(
         VolumeId id,
@@ -43,7 +47,9 @@ public record VolumeRow(
         Publications publications,
         boolean flattening,
         boolean trimmed,
-        int blockBytes) {
+        int blockBytes,
+        Map<String, String> labels,
+        List<String> formerNames) {
 
     /** The default logical block size. */
     public static final int DEFAULT_BLOCK_BYTES = 512;
@@ -77,7 +83,9 @@ public record VolumeRow(
                 publications,
                 flattening,
                 trimmed,
-                DEFAULT_BLOCK_BYTES);
+                DEFAULT_BLOCK_BYTES,
+                Map.of(),
+                List.of());
     }
 
     /** Creates a volume that is neither being flattened nor trimmed. */
@@ -147,9 +155,11 @@ public record VolumeRow(
         this(id, name, sizeBytes, extentBytes, extents, policy, lease, 0, Optional.empty(), false);
     }
 
-    /** Copies the list, and checks the block size. */
+    /** Copies the collections, and checks the block size. */
     public VolumeRow {
         extents = List.copyOf(extents);
+        labels = Labels.sorted(labels);
+        formerNames = List.copyOf(formerNames);
         if (!isBlockSize(blockBytes)) {
             throw new IllegalArgumentException("invalid block size: " + blockBytes);
         }
@@ -182,6 +192,29 @@ public record VolumeRow(
         });
     }
 
+    /** Returns a copy with these labels. */
+    public VolumeRow withLabels(Map<String, String> next) {
+        return copy(row -> row.labels = next);
+    }
+
+    /** Returns a copy with this name and these former names. */
+    public VolumeRow withNames(String next, List<String> former) {
+        return copy(row -> {
+            row.name = next;
+            row.formerNames = former;
+        });
+    }
+
+    /** Returns a copy whose coordinator must start a new epoch. */
+    public VolumeRow asOutgrown() {
+        return copy(row -> row.grownIn = lease.epoch());
+    }
+
+    /** Whether NBD clients reach the volume under this name. */
+    public boolean answersTo(String wanted) {
+        return name.equals(wanted) || formerNames.contains(wanted);
+    }
+
     /** Returns a copy with this lease. */
     public VolumeRow withLease(Lease next) {
         return copy(row -> row.lease = next);
@@ -195,9 +228,12 @@ public record VolumeRow(
         });
     }
 
-    /** Returns a copy that is marked as deleted. */
+    /** Returns a copy that is marked as deleted, and reserves no former names. */
     public VolumeRow asDeleted() {
-        return copy(row -> row.deleted = true);
+        return copy(row -> {
+            row.deleted = true;
+            row.formerNames = List.of();
+        });
     }
 
     /** Returns a copy of a clone that is to copy its parent's data. */
@@ -254,7 +290,7 @@ public record VolumeRow(
         });
     }
 
-    /** Whether the size, publications or policy changed during the current coordinator's epoch. */
+    /** Whether the name, size, publications or policy changed during the coordinator's epoch. */
     public boolean outgrown() {
         return lease.holder().isPresent() && lease.epoch() == grownIn;
     }
@@ -264,7 +300,7 @@ public record VolumeRow(
         change.accept(row);
         return new VolumeRow(
                 row.id,
-                name,
+                row.name,
                 row.sizeBytes,
                 extentBytes,
                 row.extents,
@@ -276,7 +312,9 @@ public record VolumeRow(
                 row.publications,
                 row.flattening,
                 row.trimmed,
-                row.blockBytes);
+                row.blockBytes,
+                row.labels,
+                row.formerNames);
     }
 
     /** The components that a copy can change. */
@@ -293,6 +331,9 @@ public record VolumeRow(
         boolean flattening;
         boolean trimmed;
         int blockBytes;
+        String name;
+        Map<String, String> labels;
+        List<String> formerNames;
 
         Draft(VolumeRow row) {
             id = row.id;
@@ -307,6 +348,9 @@ public record VolumeRow(
             flattening = row.flattening;
             trimmed = row.trimmed;
             blockBytes = row.blockBytes;
+            name = row.name;
+            labels = row.labels;
+            formerNames = row.formerNames;
         }
     }
 }

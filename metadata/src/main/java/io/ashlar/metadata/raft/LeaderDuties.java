@@ -312,7 +312,12 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     public GroupState group(long appliedIndex) {
         GroupMembers now = members();
         return new GroupState(
-                now.names(), leader(now).orElse(""), appliedIndex, config.sessionTerm(), observed);
+                now.names(),
+                leader(now).orElse(""),
+                appliedIndex,
+                config.sessionTerm(),
+                observed,
+                System.currentTimeMillis());
     }
 
     private Optional<String> leader(GroupMembers now) {

@@ -91,10 +91,12 @@ record Column<K, V>(
      * Returns the database format that a volume's row requires. The first version would drop a
      * volume's publications, limits and key, so it must not open a database that has any. Versions
      * of the second format would drop the rules for its mirrors, and those of the third its block
-     * size.
+     * size, labels and former names.
      */
     private static long formatOf(VolumeRow row) {
-        if (row.blockBytes() != VolumeRow.DEFAULT_BLOCK_BYTES) {
+        if (row.blockBytes() != VolumeRow.DEFAULT_BLOCK_BYTES
+                || !row.labels().isEmpty()
+                || !row.formerNames().isEmpty()) {
             return Store.FORMAT;
         }
         if (row.policy().hasMirrorRules()) {

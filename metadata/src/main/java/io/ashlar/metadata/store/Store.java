@@ -34,7 +34,10 @@ public final class Store implements AutoCloseable {
     /** The format of tables with device classes, draining devices or rules for mirrors. */
     static final int THIRD_FORMAT = 3;
 
-    /** The format of tables with NVMe ports, publications to NVMe hosts or 4096-byte blocks. */
+    /**
+     * The format of tables with NVMe ports, publications to NVMe hosts, 4096-byte blocks, API
+     * tokens, labels or former names.
+     */
     static final int FORMAT = 4;
 
     static final byte[] FORMAT_KEY = Keys.text("format");

@@ -19,6 +19,10 @@ import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.NewsRange;
 import io.ashlar.metadata.model.NewsRow;
+import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.Receipt;
+import io.ashlar.metadata.model.ReceiptNumber;
+import io.ashlar.metadata.model.ReceiptRange;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerRow;
@@ -26,7 +30,10 @@ import io.ashlar.metadata.model.ServerVolume;
 import io.ashlar.metadata.model.SnapshotHeir;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.StoredOperation;
 import io.ashlar.metadata.model.Tally;
+import io.ashlar.metadata.model.TokenKey;
+import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeExtent;
 import io.ashlar.metadata.model.VolumeRow;
@@ -142,6 +149,46 @@ record StoredTables(
     @Override
     public Table<VolumeId, BackupRow> backups() {
         return new StoredTable<>(Column.BACKUPS, bytes);
+    }
+
+    @Override
+    public Table<String, VolumeId> formerNames() {
+        return new StoredTable<>(ApiColumns.FORMER_NAMES, bytes);
+    }
+
+    @Override
+    public Table<Long, TokenRow> tokens() {
+        return new StoredTable<>(ApiColumns.TOKENS, bytes);
+    }
+
+    @Override
+    public Table<String, Quota> prefixUsage() {
+        return new StoredTable<>(ApiColumns.PREFIX_USAGE, bytes);
+    }
+
+    @Override
+    public Table<TokenKey, Receipt> receipts() {
+        return new StoredTable<>(ApiColumns.RECEIPTS, bytes);
+    }
+
+    @Override
+    public Table<ReceiptNumber, UUID> receiptOrder() {
+        return new StoredTable<>(ApiColumns.RECEIPT_ORDER, bytes);
+    }
+
+    @Override
+    public Table<Long, ReceiptRange> receiptRanges() {
+        return new StoredTable<>(ApiColumns.RECEIPT_RANGES, bytes);
+    }
+
+    @Override
+    public Table<TokenKey, StoredOperation> operations() {
+        return new StoredTable<>(ApiColumns.OPERATIONS, bytes);
+    }
+
+    @Override
+    public Table<UUID, Long> operationOwners() {
+        return new StoredTable<>(ApiColumns.OPERATION_OWNERS, bytes);
     }
 
     @Override

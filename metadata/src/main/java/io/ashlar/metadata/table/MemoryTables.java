@@ -17,6 +17,10 @@ import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.NewsRange;
 import io.ashlar.metadata.model.NewsRow;
+import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.Receipt;
+import io.ashlar.metadata.model.ReceiptNumber;
+import io.ashlar.metadata.model.ReceiptRange;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerRow;
@@ -24,7 +28,10 @@ import io.ashlar.metadata.model.ServerVolume;
 import io.ashlar.metadata.model.SnapshotHeir;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.StoredOperation;
 import io.ashlar.metadata.model.Tally;
+import io.ashlar.metadata.model.TokenKey;
+import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeExtent;
 import io.ashlar.metadata.model.VolumeRow;
@@ -76,6 +83,14 @@ public final class MemoryTables implements Tables {
     private final Table<Long, JobRow> jobs = new Sorted<>(new TreeMap<>());
     private final Table<Long, RunnerRow> runners = new Sorted<>(new TreeMap<>());
     private final Table<VolumeId, BackupRow> backups = new Sorted<>(new TreeMap<>());
+    private final Table<String, VolumeId> formerNames = new Sorted<>(new TreeMap<>());
+    private final Table<Long, TokenRow> tokens = new Sorted<>(new TreeMap<>());
+    private final Table<String, Quota> prefixUsage = new Sorted<>(new TreeMap<>());
+    private final Table<TokenKey, Receipt> receipts = new Sorted<>(new TreeMap<>());
+    private final Table<ReceiptNumber, UUID> receiptOrder = new Sorted<>(new TreeMap<>());
+    private final Table<Long, ReceiptRange> receiptRanges = new Sorted<>(new TreeMap<>());
+    private final Table<TokenKey, StoredOperation> operations = new Sorted<>(new TreeMap<>());
+    private final Table<UUID, Long> operationOwners = new Sorted<>(new TreeMap<>(UUIDS));
     private final Table<Long, NewsRow> news = new Sorted<>(new TreeMap<>());
     private NewsRange newsRange = NewsRange.EMPTY;
     private Tally tally = Tally.NOTHING;
@@ -182,6 +197,46 @@ public final class MemoryTables implements Tables {
     @Override
     public Table<VolumeId, BackupRow> backups() {
         return backups;
+    }
+
+    @Override
+    public Table<String, VolumeId> formerNames() {
+        return formerNames;
+    }
+
+    @Override
+    public Table<Long, TokenRow> tokens() {
+        return tokens;
+    }
+
+    @Override
+    public Table<String, Quota> prefixUsage() {
+        return prefixUsage;
+    }
+
+    @Override
+    public Table<TokenKey, Receipt> receipts() {
+        return receipts;
+    }
+
+    @Override
+    public Table<ReceiptNumber, UUID> receiptOrder() {
+        return receiptOrder;
+    }
+
+    @Override
+    public Table<Long, ReceiptRange> receiptRanges() {
+        return receiptRanges;
+    }
+
+    @Override
+    public Table<TokenKey, StoredOperation> operations() {
+        return operations;
+    }
+
+    @Override
+    public Table<UUID, Long> operationOwners() {
+        return operationOwners;
     }
 
     @Override

@@ -17,6 +17,10 @@ import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.NewsRange;
 import io.ashlar.metadata.model.NewsRow;
+import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.Receipt;
+import io.ashlar.metadata.model.ReceiptNumber;
+import io.ashlar.metadata.model.ReceiptRange;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerRow;
@@ -24,7 +28,10 @@ import io.ashlar.metadata.model.ServerVolume;
 import io.ashlar.metadata.model.SnapshotHeir;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.StoredOperation;
 import io.ashlar.metadata.model.Tally;
+import io.ashlar.metadata.model.TokenKey;
+import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeExtent;
 import io.ashlar.metadata.model.VolumeRow;
@@ -101,6 +108,46 @@ public interface Tables extends TablesView {
 
     @Override
     default Table<VolumeId, BackupRow> backups() {
+        return new AbsentTable<>();
+    }
+
+    @Override
+    default Table<String, VolumeId> formerNames() {
+        return new AbsentTable<>();
+    }
+
+    @Override
+    default Table<Long, TokenRow> tokens() {
+        return new AbsentTable<>();
+    }
+
+    @Override
+    default Table<String, Quota> prefixUsage() {
+        return new AbsentTable<>();
+    }
+
+    @Override
+    default Table<TokenKey, Receipt> receipts() {
+        return new AbsentTable<>();
+    }
+
+    @Override
+    default Table<ReceiptNumber, UUID> receiptOrder() {
+        return new AbsentTable<>();
+    }
+
+    @Override
+    default Table<Long, ReceiptRange> receiptRanges() {
+        return new AbsentTable<>();
+    }
+
+    @Override
+    default Table<TokenKey, StoredOperation> operations() {
+        return new AbsentTable<>();
+    }
+
+    @Override
+    default Table<UUID, Long> operationOwners() {
         return new AbsentTable<>();
     }
 

@@ -17,6 +17,10 @@ import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.NewsRange;
 import io.ashlar.metadata.model.NewsRow;
+import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.Receipt;
+import io.ashlar.metadata.model.ReceiptNumber;
+import io.ashlar.metadata.model.ReceiptRange;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerRow;
@@ -24,7 +28,10 @@ import io.ashlar.metadata.model.ServerVolume;
 import io.ashlar.metadata.model.SnapshotHeir;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.StoredOperation;
 import io.ashlar.metadata.model.Tally;
+import io.ashlar.metadata.model.TokenKey;
+import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeExtent;
 import io.ashlar.metadata.model.VolumeRow;
@@ -118,6 +125,49 @@ public interface TablesView {
 
     /** Maps a volume id to its last good backup. */
     default TableView<VolumeId, BackupRow> backups() {
+        return new AbsentTable<>();
+    }
+
+    /** Maps a reserved former name to its volume: an index over {@link #volumes()}. */
+    default TableView<String, VolumeId> formerNames() {
+        return new AbsentTable<>();
+    }
+
+    /** Maps the id of an API token to its row. */
+    default TableView<Long, TokenRow> tokens() {
+        return new AbsentTable<>();
+    }
+
+    /**
+     * Maps the prefix of each metered token to the total of the volumes in {@link #names()} under
+     * it.
+     */
+    default TableView<String, Quota> prefixUsage() {
+        return new AbsentTable<>();
+    }
+
+    /** The requests with an idempotency key that have succeeded. */
+    default TableView<TokenKey, Receipt> receipts() {
+        return new AbsentTable<>();
+    }
+
+    /** The keys of each token's {@link #receipts()}, oldest first. */
+    default TableView<ReceiptNumber, UUID> receiptOrder() {
+        return new AbsentTable<>();
+    }
+
+    /** Maps a token's id to its numbers in {@link #receiptOrder()}. */
+    default TableView<Long, ReceiptRange> receiptRanges() {
+        return new AbsentTable<>();
+    }
+
+    /** The long operations, grouped by token. */
+    default TableView<TokenKey, StoredOperation> operations() {
+        return new AbsentTable<>();
+    }
+
+    /** Maps an operation's id to its token: an index over {@link #operations()}. */
+    default TableView<UUID, Long> operationOwners() {
         return new AbsentTable<>();
     }
 

@@ -33,6 +33,14 @@ public final class Same {
         assertEquals(rows(expected.jobs()), rows(actual.jobs()));
         assertEquals(rows(expected.runners()), rows(actual.runners()));
         assertEquals(rows(expected.backups()), rows(actual.backups()));
+        assertEquals(rows(expected.formerNames()), rows(actual.formerNames()));
+        assertEquals(rows(expected.tokens()), rows(actual.tokens()));
+        assertEquals(rows(expected.prefixUsage()), rows(actual.prefixUsage()));
+        assertEquals(rows(expected.receipts()), rows(actual.receipts()));
+        assertEquals(rows(expected.receiptOrder()), rows(actual.receiptOrder()));
+        assertEquals(rows(expected.receiptRanges()), rows(actual.receiptRanges()));
+        assertEquals(rows(expected.operations()), rows(actual.operations()));
+        assertEquals(rows(expected.operationOwners()), rows(actual.operationOwners()));
         assertEquals(rows(expected.news()), rows(actual.news()));
         assertEquals(expected.newsRange(), actual.newsRange());
         assertEquals(expected.tally(), actual.tally());

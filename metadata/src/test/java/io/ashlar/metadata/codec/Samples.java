@@ -48,11 +48,17 @@ import io.ashlar.metadata.model.MoveView;
 import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.NvmePort;
+import io.ashlar.metadata.model.OperationAttempt;
+import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.OverrideRecord;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.RequestKey;
+import io.ashlar.metadata.model.RequestResult;
+import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerReport;
@@ -61,7 +67,9 @@ import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.SparedIds;
+import io.ashlar.metadata.model.StoredOperation;
 import io.ashlar.metadata.model.TableRow;
+import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeLimits;
@@ -204,6 +212,27 @@ final class Samples {
     private static final NvmePort NVME = new NvmePort(new HostPort("10.0.0.1", 4420), 510);
     private static final Publications HOSTS = Publications.NONE.with("nqn.host", true, true);
 
+    private static final Map<String, String> LABELS = Map.of("tier", "gold", "a.io/b", "");
+    private static final Quota QUOTA = new Quota(1L << 40, 20);
+    private static final TokenRow TOKEN =
+            new TokenRow(320, "ci", "ab", Role.VOLUMES, "ci-", QUOTA, AT, AT + 1000);
+    private static final RequestKey KEY = new RequestKey(UUID_1, -5);
+    private static final OperationAttempt ATTEMPT = new OperationAttempt(UUID_1, 2);
+    private static final OperationRow OPERATION =
+            new OperationRow(
+                    UUID_1,
+                    320,
+                    -5,
+                    "restore",
+                    "db",
+                    2,
+                    OperationRow.State.FAILED,
+                    0.5,
+                    "full",
+                    Optional.of(ErrorCode.OVER_QUOTA),
+                    AT,
+                    AT + 1);
+
     static List<Event> events() {
         return List.of(
                 new Event.ClusterFormed(CLUSTER),
@@ -322,7 +351,35 @@ final class Samples {
                 new Event.VolumeDeleted(VOLUME, new Lease(9, Optional.empty()), false, true),
                 new Event.NvmeAdvertised(HOLDER, Optional.of(NVME.address())),
                 new Event.NvmeAdvertised(HOLDER, Optional.empty()),
-                new Event.SnapshotPublished(VOLUME, SNAPSHOT, HOSTS));
+                new Event.SnapshotPublished(VOLUME, SNAPSHOT, HOSTS),
+                new Event.VolumeDeleted(VOLUME, new Lease(9, Optional.empty()), false, false, "db"),
+                new Event.VolumeRenamed(VOLUME, "db", "old", true),
+                new Event.VolumeLabelled(VOLUME, Map.of("tier", "iron"), LABELS),
+                new Event.TokenCreated(TOKEN),
+                new Event.TokenRevoked(320),
+                new Event.Delegated(
+                        320,
+                        Optional.of(KEY),
+                        Optional.of(ATTEMPT),
+                        AT,
+                        List.of(VOLUME),
+                        "db",
+                        "flattened",
+                        new Event.FlattenRequested(VOLUME)),
+                new Event.Delegated(
+                        320,
+                        Optional.empty(),
+                        Optional.empty(),
+                        AT,
+                        List.of(),
+                        "",
+                        "",
+                        new Event.RequestRecorded(RequestResult.DONE)),
+                new Event.RequestRecorded(
+                        new RequestResult(RequestResult.Kind.SNAPSHOTS, List.of(300L, 304L))),
+                new Event.OperationStarted(new StoredOperation(OPERATION, new UUID(3, 4))),
+                new Event.OperationUpdated(
+                        ATTEMPT, OperationRow.State.SUCCEEDED, 1, "{}", Optional.empty(), AT));
     }
 
     static List<Command> commands() {
@@ -410,7 +467,31 @@ final class Samples {
                 new Command.SetDeviceSlow(DEVICE, true, "200 ms"),
                 new Command.DeleteVolume("db", false, false, true),
                 new Command.AdvertiseNvme(HOLDER, Optional.of(NVME.address())),
-                new Command.CreateVolume(UUID_1, "db", 1L << 30, 0, POLICY, 4096));
+                new Command.CreateVolume(UUID_1, "db", 1L << 30, 0, POLICY, 4096),
+                new Command.RenameVolume("db", "old", true),
+                new Command.SetLabels("db", LABELS, Set.of("y", "x")),
+                new Command.CreateToken("ci", "ab", Role.ADMIN, "ci-", QUOTA, Duration.ofDays(90)),
+                new Command.RevokeToken("ci"),
+                new Command.OnBehalf(
+                        320,
+                        Optional.of(KEY),
+                        Optional.of(ATTEMPT),
+                        new Command.FlattenVolume(VOLUME)),
+                new Command.OnBehalf(
+                        320,
+                        Optional.empty(),
+                        Optional.empty(),
+                        new Command.DeleteVolume("db", false)),
+                new Command.RecordRequest("db", "handover"),
+                new Command.StartOperation(UUID_1, -5, "restore", "db", new UUID(3, 4)),
+                new Command.UpdateOperation(
+                        ATTEMPT,
+                        OperationRow.State.FAILED,
+                        0.5,
+                        "no",
+                        Optional.of(ErrorCode.DENIED)),
+                new Command.CreateVolume(UUID_1, "db", 1L << 30, 0, POLICY).withLabels(LABELS),
+                new Command.CloneSnapshot(UUID_1, "db", "s", "copy", 0, POLICY).withLabels(LABELS));
     }
 
     private static final ServerReport REPORT =
@@ -504,7 +585,11 @@ final class Samples {
                 new Ask.Of(new Query.ShowBalance(true)),
                 new Ask.Of(new Query.ShowVolume("db", true)),
                 new Ask.Of(new Query.ListVolumes(false, VolumeSelection.ALL, true)),
-                new Ask.Of(new Query.ListSubsystems("nqn.host")));
+                new Ask.Of(new Query.ListSubsystems("nqn.host")),
+                new Ask.Of(new Query.ShowVolume("db", false, true)),
+                new Ask.Of(new Query.ListTokens()),
+                new Ask.Of(new Query.ListOperations(Optional.empty())),
+                new Ask.Of(new Query.ListOperations(Optional.of(UUID_1), 320)));
     }
 
     static List<Reply> replies() {
@@ -810,6 +895,15 @@ final class Samples {
                                         new TableRow.Volume(VOLUME_ROW.withBlockBytes(4096)),
                                         new TableRow.Snapshot(
                                                 SNAPSHOT_ROW.withPublications(HOSTS))),
-                                true)));
+                                true)),
+                new Reply.Answered(
+                        new Answer.Tokens(List.of(TOKEN), List.of(new Quota(512, 1)), AT)),
+                new Reply.Answered(new Answer.Operations(List.of(OPERATION), true, AT)),
+                new Reply.Answered(
+                        new Answer.Volumes(
+                                List.of(
+                                        VOLUME_ROW
+                                                .withLabels(LABELS)
+                                                .withNames("new", List.of("db", "old"))))));
     }
 }

@@ -74,9 +74,9 @@ final class Methods implements Rpc.Service {
             case NOT_FOUND -> Status.NOT_FOUND;
             case ALREADY_EXISTS -> Status.ALREADY_EXISTS;
             case CONFLICT -> Status.ABORTED;
-            case HELD, IN_USE, FENCED, READ_ONLY, WRONG_VERSION, LOCKED ->
+            case HELD, IN_USE, FENCED, READ_ONLY, WRONG_VERSION, LOCKED, DENIED ->
                     Status.FAILED_PRECONDITION;
-            case NO_SPACE, UNPLACEABLE -> Status.RESOURCE_EXHAUSTED;
+            case NO_SPACE, UNPLACEABLE, OVER_QUOTA -> Status.RESOURCE_EXHAUSTED;
             case UNAVAILABLE -> Status.UNAVAILABLE;
             case CORRUPT, IO, WRONG_CLUSTER, LOST_UNFLUSHED -> Status.INTERNAL;
         };

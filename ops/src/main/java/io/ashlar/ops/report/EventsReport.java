@@ -54,6 +54,11 @@ public record EventsReport(List<Event> events) implements Report {
 
     /** Describes an event in one sentence, without a full stop. */
     public static String message(NewsRow row) {
+        boolean byToken = row.kind().namesToken() && !row.other().isEmpty();
+        return (byToken ? "token " + row.other() + ": " : "") + change(row);
+    }
+
+    private static String change(NewsRow row) {
         String device = "device " + row.other() + " of " + row.server();
         return switch (row.kind()) {
             case VOLUME_CREATED ->
@@ -133,6 +138,12 @@ public record EventsReport(List<Event> events) implements Report {
                                     row.other());
             case DEVICE_REMOVED -> device + " was removed";
             case SETTINGS_CHANGED -> "the cluster's settings were changed";
+            case VOLUME_RENAMED -> "volume " + row.text() + " was renamed to " + row.volume();
+            case TOKEN_CREATED ->
+                    "token %s was created, valid until %s"
+                            .formatted(row.text(), Instant.ofEpochSecond(row.count() / 1000));
+            case TOKEN_REVOKED -> "token " + row.text() + " was revoked";
+            case API_REQUEST -> row.text();
             case UNKNOWN -> "an event that this version does not know";
         };
     }

@@ -24,8 +24,8 @@ public enum NbdError {
     /** Maps a volume's error code to the error that the client receives. */
     public static NbdError of(ErrorCode code) {
         return switch (code) {
-            case NO_SPACE -> ENOSPC;
-            case READ_ONLY -> EPERM;
+            case NO_SPACE, OVER_QUOTA -> ENOSPC;
+            case READ_ONLY, DENIED -> EPERM;
             case INVALID -> EINVAL;
             case NOT_FOUND,
                     ALREADY_EXISTS,

@@ -61,7 +61,7 @@ public final class OptionReply {
     /** Maps an error of the volume directory to an option error. */
     static int errorFor(ErrorCode code) {
         return switch (code) {
-            case HELD, IN_USE, READ_ONLY, LOCKED -> ERR_POLICY;
+            case HELD, IN_USE, READ_ONLY, LOCKED, DENIED, OVER_QUOTA -> ERR_POLICY;
             case INVALID -> ERR_INVALID;
             case NOT_FOUND,
                     ALREADY_EXISTS,

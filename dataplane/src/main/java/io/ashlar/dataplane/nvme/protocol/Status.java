@@ -65,8 +65,8 @@ public enum Status {
     /** Maps the error with which a volume failed an I/O command. */
     public static Status ofFailedIo(ErrorCode code, boolean read) {
         return switch (code) {
-            case NO_SPACE -> CAPACITY_EXCEEDED;
-            case READ_ONLY -> WRITE_PROTECTED;
+            case NO_SPACE, OVER_QUOTA -> CAPACITY_EXCEEDED;
+            case READ_ONLY, DENIED -> WRITE_PROTECTED;
             case INVALID -> INVALID_FIELD;
             case UNAVAILABLE, HELD, LOCKED, FENCED, CONFLICT, WRONG_VERSION -> INTERNAL_PATH_ERROR;
             case LOST_UNFLUSHED,

@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog.apply;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.rules.QuotaRule;
 import io.ashlar.metadata.catalog.rules.SnapshotGroups;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
@@ -70,6 +71,7 @@ final class CloneReferences {
         if (!Views.hasName(tables, volume)
                 && tables.names().get(volume.name()).equals(Optional.of(volume.id()))) {
             tables.names().remove(volume.name());
+            QuotaRule.charge(tables, volume.name(), -volume.sizeBytes(), -1);
         }
     }
 

@@ -64,6 +64,15 @@ public final class EventApplier {
             case Event.ServerRemoved e -> RemovalChanges.server(tables, e);
             case Event.DeviceClassSet e -> ServerChanges.classSet(tables, e);
             case Event.DeviceRemoved e -> RemovalChanges.device(tables, e);
+            case Event.VolumeRenamed e -> NamingChanges.renamed(tables, e);
+            case Event.VolumeLabelled e -> NamingChanges.labelled(tables, e);
+            case Event.TokenCreated e -> TokenChanges.created(tables, e);
+            case Event.TokenRevoked e -> TokenChanges.revoked(tables, e);
+            case Event.Delegated e ->
+                    TokenChanges.delegated(tables, e, () -> apply(tables, e.change()));
+            case Event.RequestRecorded e -> TokenChanges.recorded(tables, e);
+            case Event.OperationStarted e -> OperationChanges.started(tables, e);
+            case Event.OperationUpdated e -> OperationChanges.updated(tables, e);
             case Event.SettingsChanged e -> {
                 tables.putCluster(tables.cluster().withSettings(e.settings()));
                 yield new Applied(new Answer.Done());

@@ -6,6 +6,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.rules.QuotaRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ExtentRow;
@@ -30,6 +31,7 @@ final class VolumeChanges {
             return new Stale("the id counters advanced to " + tables.cluster().next());
         }
         if (tables.names().get(volume.name()).isPresent()
+                || tables.formerNames().get(volume.name()).isPresent()
                 || tables.requests().get(e.request()).isPresent()) {
             return new Stale("volume '" + volume.name() + "' was made meanwhile");
         }
@@ -44,6 +46,7 @@ final class VolumeChanges {
                         .withNext(e.expected().after(e.extents().size(), e.locations().size())));
         tables.requests().put(e.request(), volume.id());
         tables.names().put(volume.name(), volume.id());
+        QuotaRule.charge(tables, volume.name(), volume.sizeBytes(), 1);
         tables.volumes().put(volume.id(), volume);
         put(tables, volume, e.extents(), e.locations());
         CloneReferences.acquire(tables, volume.origin());
@@ -76,6 +79,7 @@ final class VolumeChanges {
         VolumeRow before = row.get();
         VolumeRow volume =
                 before.grown(e.sizeBytes(), e.extents().stream().map(ExtentRow::id).toList());
+        QuotaRule.charge(tables, volume.name(), e.sizeBytes() - e.expectedBytes(), 0);
         int last = before.extents().size() - 1;
         long more = volume.extentSize(last) - before.extentSize(last);
         for (MirrorId mirror :
@@ -121,9 +125,11 @@ final class VolumeChanges {
                 tables.volumes()
                         .get(e.volume())
                         .filter(v -> e.snapshots() ? Views.hasName(tables, v) : !v.deleted())
+                        .filter(v -> e.name().isEmpty() || v.name().equals(e.name()))
                         .filter(v -> v.lease().equals(e.expected()));
         if (row.isEmpty()) {
-            return new Stale("volume " + e.volume() + " is gone or was granted meanwhile");
+            return new Stale(
+                    "volume " + e.volume() + " is gone, or was granted or renamed meanwhile");
         }
         VolumeRow volume = row.get();
         if (!e.snapshots()

@@ -72,7 +72,8 @@ final class ClonePlans {
                         // Inherited blocks are encrypted with the parent's key, and are copied
                         // without re-encryption.
                         c.policy().withKey(parent.policy().key()),
-                        parent.blockBytes()),
+                        parent.blockBytes(),
+                        c.labels()),
                 Optional.of(origin));
     }
 

@@ -100,6 +100,16 @@ public final class CommandPlanner {
             case Command.PlanMirrors c -> MirrorPlans.plan(tables, c);
             case Command.MoveMirrors c -> MovePlans.move(tables, leader, c);
             case Command.DrainDevice c -> MovePlans.drain(tables, leader, c);
+            case Command.RenameVolume c -> NamingPlans.rename(tables, leader, c);
+            case Command.SetLabels c -> NamingPlans.label(tables, c);
+            case Command.CreateToken c -> TokenPlans.create(tables, leader, c);
+            case Command.RevokeToken c -> TokenPlans.revoke(tables, c);
+            case Command.OnBehalf c ->
+                    DelegationPlans.plan(
+                            tables, leader, c, inner -> dispatch(tables, leader, inner));
+            case Command.RecordRequest _, Command.StartOperation _ ->
+                    throw new Refusal(ErrorCode.INVALID, "this command needs an API token");
+            case Command.UpdateOperation c -> OperationPlans.update(tables, leader, c);
             case Command.SwitchBalancer c -> MovePlans.switchBalancer(tables, c);
             case Command.Configure c ->
                     tables.cluster().settings().equals(c.settings())

@@ -68,16 +68,8 @@ final class VolumePlans {
     static Decision create(
             TablesView tables, LeaderView leader, Command.CreateVolume c, Optional<Origin> origin) {
         checkName("volume", c.name());
-        if (tables.names().get(c.name()).isPresent()) {
-            throw new Refusal(
-                    ErrorCode.ALREADY_EXISTS,
-                    Views.namedOrRetained(tables, c.name()).deleted()
-                            ? "deleted volume '%s' still has snapshots; choose another name or delete them first"
-                                    .formatted(c.name())
-                            : "volume '"
-                                    + c.name()
-                                    + "' exists; choose another name or delete it first");
-        }
+        checkUnused(tables, c.name());
+        NamingPlans.checkLabels(c.labels());
         if (c.policy().key().isPresent()) {
             SnapshotPlans.checkServers(
                     tables, leader.reports(), ServerReport.ENCRYPTION, "encrypted volumes");
@@ -97,6 +89,26 @@ final class VolumePlans {
         return new Proposed(placed(tables, leader, c, extentBytes, extents, origin));
     }
 
+    /** Refuses a name that a volume has or reserves. The message names no other volume. */
+    static void checkUnused(TablesView tables, String name) {
+        if (tables.names().get(name).isPresent()) {
+            throw new Refusal(
+                    ErrorCode.ALREADY_EXISTS,
+                    Views.namedOrRetained(tables, name).deleted()
+                            ? "deleted volume '%s' still has snapshots; choose another name or delete them first"
+                                    .formatted(name)
+                            : "volume '"
+                                    + name
+                                    + "' exists; choose another name or delete it first");
+        }
+        if (tables.formerNames().get(name).isPresent()) {
+            throw new Refusal(
+                    ErrorCode.ALREADY_EXISTS,
+                    "'%s' is reserved for the NBD clients of a renamed volume; choose another name, or see 'ashlar volume show %s'"
+                            .formatted(name, name));
+        }
+    }
+
     private static Answer deletedSince(String name) {
         return new Answer.Rejected(
                 ErrorCode.CONFLICT,
@@ -112,7 +124,7 @@ final class VolumePlans {
         return row;
     }
 
-    /** Checks the name of a volume, snapshot or runner. */
+    /** Checks the name of a volume, snapshot, runner or token. */
     static void checkName(String kind, String name) {
         if (!NAME.matcher(name).matches()) {
             throw new Refusal(
@@ -181,7 +193,8 @@ final class VolumePlans {
                                 c.policy(),
                                 Lease.NEVER)
                         .withOrigin(origin)
-                        .withBlockBytes(c.blockBytes());
+                        .withBlockBytes(c.blockBytes())
+                        .withLabels(c.labels());
         NewExtents placed = NewExtents.from(0, row, next, Placement.over(tables, leader));
         return new Event.VolumeCreated(
                 c.request(), next, row, placed.extents(), placed.locations());
@@ -207,7 +220,7 @@ final class VolumePlans {
                         : Views.named(tables, c.name());
         VolumeId id = row.id();
         if (row.deleted()) {
-            return new Proposed(new Event.VolumeDeleted(id, row.lease(), true));
+            return new Proposed(new Event.VolumeDeleted(id, row.lease(), true, false, c.name()));
         }
         // Checked before the lease, which a node keeps for as long as it is connected.
         if (!c.force() && !row.publications().rows().isEmpty()) {
@@ -224,7 +237,7 @@ final class VolumePlans {
         }
         int snapshots = Views.keptSnapshots(tables, id).size();
         if (snapshots > 0 && c.keepSnapshots()) {
-            return new Proposed(new Event.VolumeDeleted(id, row.lease(), false, true));
+            return new Proposed(new Event.VolumeDeleted(id, row.lease(), false, true, c.name()));
         }
         if (snapshots > 0 && !c.snapshots()) {
             throw new Refusal(
@@ -236,6 +249,7 @@ final class VolumePlans {
                                     snapshots == 1 ? "" : "s",
                                     snapshots == 1 ? "it" : "them"));
         }
-        return new Proposed(new Event.VolumeDeleted(id, row.lease(), snapshots > 0));
+        return new Proposed(
+                new Event.VolumeDeleted(id, row.lease(), snapshots > 0, false, c.name()));
     }
 }

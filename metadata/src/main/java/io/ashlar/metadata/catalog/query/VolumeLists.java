@@ -7,6 +7,7 @@ import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
@@ -20,6 +21,9 @@ public final class VolumeLists {
 
     /** Sorts after every character that a name may contain. */
     private static final String END = "\uffff";
+
+    /** A page ends early once its labels have this size. */
+    private static final long MAX_LABEL_BYTES = 1 << 20;
 
     private VolumeLists() {}
 
@@ -43,14 +47,18 @@ public final class VolumeLists {
         List<VolumeRow> volumes = new ArrayList<>();
         List<VolumeHealth> healths = new ArrayList<>();
         List<Map.Entry<String, VolumeId>> names = tables.names().page(first, last, scanLimit);
+        long labelBytes = 0;
         for (int i = 0; i < names.size(); i++) {
             VolumeRow volume = tables.volumes().get(names.get(i).getValue()).orElseThrow();
             Optional<VolumeHealth> found = health.map(h -> h.of(volume));
             if (wanted.has(volume, found) && (q.retained() || !volume.deleted())) {
                 volumes.add(volume);
+                labelBytes += Labels.bytes(volume.labels());
                 found.ifPresent(healths::add);
             }
-            if (volumes.size() == most && (i + 1 < names.size() || names.size() == scanLimit)) {
+            boolean full =
+                    volumes.size() == most || (wanted.most() > 0 && labelBytes >= MAX_LABEL_BYTES);
+            if (full && (i + 1 < names.size() || names.size() == scanLimit)) {
                 return new Answer.Volumes(volumes, healths, volume.name());
             }
         }

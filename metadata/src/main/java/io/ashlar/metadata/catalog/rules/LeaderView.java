@@ -19,7 +19,8 @@ import java.util.Set;
  * @param cutOff live servers that are partitioned from most of the others
  * @param inFlight the space on each device that is set aside for volumes whose creation has not
  *     been applied yet
- * @param nowMillis the leader's clock, in milliseconds since 1970
+ * @param nowMillis the leader's clock at its last check, in ms since 1970; 0 before the first
+ * @param clockMillis the leader's clock now, in ms since 1970
  */
 public record LeaderView(
         List<String> peers,
@@ -27,7 +28,8 @@ public record LeaderView(
         Map<ServerId, ServerReport> reports,
         Set<ServerId> cutOff,
         Map<DeviceId, Usage> inFlight,
-        long nowMillis) {
+        long nowMillis,
+        long clockMillis) {
 
     /** Returns the metadata peers that have not reported at least this feature level. */
     public List<String> peersBelow(int level) {

@@ -126,6 +126,8 @@ public final class RequestBatcher<T> {
      */
     public static boolean accepts(Command command) {
         return command instanceof Command.CreateVolume
+                || (command instanceof Command.OnBehalf wrapped
+                        && wrapped.command() instanceof Command.CreateVolume)
                 || command instanceof Command.ReleaseLease
                 || (command instanceof Command.AcquireLease acquire && !acquire.force());
     }

@@ -18,7 +18,7 @@ public final class ChangeMetrics {
 
     /** Records that an event was applied {@code nanos} after it was proposed. */
     void took(Event event, long nanos) {
-        latency(event.getClass()).took(nanos);
+        latency(event.unwrapped().getClass()).took(nanos);
     }
 
     private synchronized Latency latency(Class<?> kind) {

@@ -51,6 +51,7 @@ final class ListQueries implements AutoCloseable {
                 || query instanceof Query.ListSnapshots
                 || query instanceof Query.ListSchedules
                 || query instanceof Query.ListJobs
+                || (query instanceof Query.ListOperations list && list.id().isEmpty())
                 || query instanceof Query.ListSubsystems
                 || query instanceof Query.ShowBalance
                 || query instanceof Query.ListMirrors

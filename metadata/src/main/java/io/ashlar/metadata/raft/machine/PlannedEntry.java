@@ -69,7 +69,7 @@ record PlannedEntry(int asked, List<Optional<Proposals.Proposal>> plans, List<St
                     events.add(
                             Stamped.proposed(
                                     event, at, proposal.late(), known.test(Stamped.RENUMBERED)));
-                    budget -= weight(tables, event);
+                    budget -= weight(tables, event.unwrapped());
                 }
                 case Plan.Answered _ -> plans.add(Optional.empty());
             }

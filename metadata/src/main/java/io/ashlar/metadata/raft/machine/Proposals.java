@@ -56,7 +56,7 @@ final class Proposals {
     synchronized Map<DeviceId, Usage> inFlightUsage() {
         Map<DeviceId, Usage> taken = new HashMap<>();
         for (Proposal proposal : inFlight) {
-            if (proposal.event instanceof Event.VolumeCreated created) {
+            if (proposal.event.unwrapped() instanceof Event.VolumeCreated created) {
                 add(created, taken);
             }
         }

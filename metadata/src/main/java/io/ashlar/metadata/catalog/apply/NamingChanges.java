@@ -1,0 +1,56 @@
+package io.ashlar.metadata.catalog.apply;
+
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
+import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.rules.QuotaRule;
+import io.ashlar.metadata.catalog.rules.RenameRule;
+import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Tables;
+import java.util.List;
+import java.util.Optional;
+
+/** Applies the events that change a volume's name or labels. */
+final class NamingChanges {
+
+    private NamingChanges() {}
+
+    static ApplyResult renamed(Tables tables, Event.VolumeRenamed e) {
+        Optional<VolumeRow> row =
+                tables.volumes()
+                        .get(e.volume())
+                        .filter(v -> !v.deleted() && v.name().equals(e.from()));
+        if (row.isEmpty() || RenameRule.isTaken(tables, e.to(), e.volume())) {
+            return new Stale("volume " + e.volume() + " or the name '" + e.to() + "' changed");
+        }
+        VolumeRow volume = row.get();
+        if (e.release() && RenameRule.user(tables, volume).isPresent()) {
+            return new Stale("volume " + e.volume() + " is in use");
+        }
+        List<String> former = e.release() ? List.of() : RenameRule.formerNames(volume, e.to());
+        if (former.size() > RenameRule.MAX_FORMER_NAMES) {
+            return new Stale("volume " + e.volume() + " has too many former names");
+        }
+        tables.names().remove(e.from());
+        QuotaRule.charge(tables, e.from(), -volume.sizeBytes(), -1);
+        tables.names().put(e.to(), volume.id());
+        QuotaRule.charge(tables, e.to(), volume.sizeBytes(), 1);
+        return put(tables, volume.withNames(e.to(), former).asOutgrown());
+    }
+
+    static ApplyResult labelled(Tables tables, Event.VolumeLabelled e) {
+        return tables.volumes()
+                .get(e.volume())
+                .filter(v -> !v.deleted() && v.labels().equals(e.expected()))
+                .map(v -> put(tables, v.withLabels(e.next())))
+                .orElseGet(() ->
+                        new Stale("volume " + e.volume() + " is gone, or was labelled meanwhile"));
+    }
+
+    private static ApplyResult put(Tables tables, VolumeRow volume) {
+        tables.volumes().put(volume.id(), volume);
+        return new Applied(new Answer.Volume(Views.volume(tables, volume.id()).orElseThrow()));
+    }
+}

@@ -1,0 +1,99 @@
+package io.ashlar.metadata.catalog.apply;
+
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
+import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.rules.OperationRule;
+import io.ashlar.metadata.catalog.rules.QuotaRule;
+import io.ashlar.metadata.catalog.rules.RequestResults;
+import io.ashlar.metadata.catalog.rules.TokenRule;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.Counters;
+import io.ashlar.metadata.model.Receipt;
+import io.ashlar.metadata.model.TokenKey;
+import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.metadata.table.Tables;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Applies the events that create or revoke an API token, and the changes made with a token. */
+final class TokenChanges {
+
+    private TokenChanges() {}
+
+    static ApplyResult created(Tables tables, Event.TokenCreated e) {
+        List<TokenRow> all = tables.tokens().rows();
+        if (all.size() >= TokenRow.MAX_TOKENS
+                || all.stream()
+                        .anyMatch(row ->
+                                row.name().equals(e.token().name())
+                                        || row.hash().equals(e.token().hash()))) {
+            return new Stale("another token was created meanwhile");
+        }
+        Counters next = tables.cluster().next();
+        TokenRow token = e.token().withId(next.nextVolume());
+        tables.putCluster(tables.cluster().withNext(next.afterSnapshots(1)));
+        tables.tokens().put(token.id(), token);
+        if (token.metered()) {
+            QuotaRule.meter(tables, token.prefix());
+        }
+        return new Applied(TokenRule.answer(tables, List.of(token), token.createdAtMillis()));
+    }
+
+    static ApplyResult revoked(Tables tables, Event.TokenRevoked e) {
+        Optional<TokenRow> token = tables.tokens().get(e.token());
+        if (token.isEmpty()) {
+            return new Stale("token " + e.token() + " is gone");
+        }
+        tables.tokens().remove(e.token());
+        String prefix = token.get().prefix();
+        if (tables.tokens().rows().stream()
+                .noneMatch(row -> row.metered() && row.prefix().equals(prefix))) {
+            tables.prefixUsage().remove(prefix);
+        }
+        OperationChanges.forget(tables, e.token());
+        Receipts.sweep(tables);
+        return new Applied(new Answer.Done());
+    }
+
+    /**
+     * Checks the token's preconditions, and then runs {@code change}, which applies the inner
+     * event.
+     */
+    static ApplyResult delegated(Tables tables, Event.Delegated e, Supplier<ApplyResult> change) {
+        if (tables.tokens().get(e.token()).filter(token -> allows(tables, token, e)).isEmpty()) {
+            return new Stale("token " + e.token() + " no longer allows the change, or has made it");
+        }
+        ApplyResult result = change.get();
+        if (result instanceof Applied(Answer answer)) {
+            e.key()
+                    .ifPresent(key ->
+                            Receipts.add(
+                                    tables,
+                                    new TokenKey(e.token(), key.id()),
+                                    new Receipt(
+                                            key.fingerprint(),
+                                            e.atMillis(),
+                                            RequestResults.of(answer))));
+        }
+        return result;
+    }
+
+    private static boolean allows(Tables tables, TokenRow token, Event.Delegated e) {
+        return e.key()
+                        .flatMap(key -> tables.receipts().get(new TokenKey(token.id(), key.id())))
+                        .isEmpty()
+                && e.attempt()
+                        .map(attempt -> OperationRule.running(tables, attempt).isPresent())
+                        .orElse(true)
+                && e.volumes().stream().allMatch(volume -> TokenRule.covers(tables, token, volume))
+                && QuotaRule.excess(tables, token, e.change()).isEmpty();
+    }
+
+    static ApplyResult recorded(Tables tables, Event.RequestRecorded e) {
+        return RequestResults.answer(tables, e.result())
+                .<ApplyResult>map(Applied::new)
+                .orElseGet(() -> new Stale("the object of a request was deleted meanwhile"));
+    }
+}

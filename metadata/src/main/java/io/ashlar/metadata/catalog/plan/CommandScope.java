@@ -1,0 +1,225 @@
+package io.ashlar.metadata.catalog.plan;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.SnapshotName;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.Role;
+import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The rights that an API token needs for a command, and the command's description for the cluster's
+ * history. {@link #of} is the list of the commands that tokens may send.
+ *
+ * @param names the volumes that must be inside the token's prefix; the first one is the subject. An
+ *     unknown id stands as the empty name, which no prefix covers, so that a refusal does not
+ *     reveal whether it exists
+ * @param text what the command did, naming no volume but the subject, because the owners of that
+ *     volume may read it
+ */
+record CommandScope(Role role, List<String> names, String text) {
+
+    private static final int MAX_TEXT = 600;
+    private static final List<String> UNKNOWN = List.of("");
+
+    /** Shortens the text and removes control characters, which a node's name may contain. */
+    CommandScope {
+        text =
+                text.codePoints()
+                        .limit(MAX_TEXT)
+                        .map(c -> Character.isISOControl(c) ? ' ' : c)
+                        .collect(
+                                StringBuilder::new,
+                                StringBuilder::appendCodePoint,
+                                StringBuilder::append)
+                        .toString();
+    }
+
+    /** Returns the subject, or an empty string if the command concerns no volume. */
+    String volume() {
+        return names.isEmpty() ? "" : names.getFirst();
+    }
+
+    /** Returns the scope of a command, and refuses one that no token may send. */
+    static CommandScope of(TablesView tables, Command command) {
+        return switch (command) {
+            case Command.CreateVolume c -> volumes(List.of(c.name()), "%s was created");
+            case Command.CloneSnapshot c ->
+                    volumes(List.of(c.name(), c.volume()), "a clone was created");
+            case Command.GrowVolume c -> volume(tables, c.volume(), "%s grew");
+            case Command.ConfigureVolume c ->
+                    volume(tables, c.volume(), "the settings of %s were changed");
+            case Command.FlattenVolume c -> volume(tables, c.volume(), "%s is being flattened");
+            case Command.RenameVolume c ->
+                    new CommandScope(
+                            Role.VOLUMES,
+                            List.of(c.newName(), c.name()),
+                            "the former names of volume " + c.newName() + " were freed");
+            case Command.SetLabels c ->
+                    volumes(List.of(c.volume()), "the labels of %s were changed");
+            case Command.DeleteVolume c -> volumes(List.of(c.name()), "%s was deleted");
+            case Command.PublishVolume c -> export(c.volume(), "was published to " + c.node());
+            case Command.UnpublishVolume c ->
+                    export(
+                            c.volume(),
+                            "was unpublished from "
+                                    + (c.node().isEmpty() ? "all nodes" : c.node()));
+            case Command.PlanSnapshots c -> snapshots(c.snapshots());
+            case Command.DeleteSnapshot c ->
+                    new CommandScope(
+                            Role.VOLUMES,
+                            List.of(c.volume()),
+                            "snapshot %s@%s was deleted".formatted(c.volume(), c.name()));
+            case Command.SetSchedule c ->
+                    volumes(c.volumes(), "snapshots of %s are scheduled every " + c.every())
+                            .and(
+                                    tables,
+                                    tables.schedules().rows().stream()
+                                            .filter(row -> row.every().equals(c.every()))
+                                            .map(ScheduleRow::volumes));
+            case Command.RemoveSchedule c ->
+                    volumes(
+                            names(
+                                    tables,
+                                    tables.schedules().get(c.schedule()).map(ScheduleRow::volumes)),
+                            "a snapshot schedule of %s was removed"
+                                    + (c.snapshots() ? ", with its snapshots" : ""));
+            case Command.SetJob c ->
+                    volumes(
+                                    c.volumes(),
+                                    "backups of %s are scheduled every " + c.recurrence().every())
+                            .and(
+                                    tables,
+                                    tables.jobs().rows().stream()
+                                            .filter(row ->
+                                                    row.task().store().equals(c.task().store()))
+                                            .map(JobRow::volumes));
+            case Command.RemoveJob c -> job(tables, c.job(), "a backup schedule of %s was removed");
+            case Command.RequestJob c ->
+                    job(tables, c.job(), "a scheduled backup of %s was requested");
+            case Command.RecordBackup c when c.job() == 0 ->
+                    volume(tables, c.backup().volume(), "a backup of %s was stored");
+            case Command.RecordRequest c ->
+                    new CommandScope(Role.VOLUMES, List.of(c.volume()), c.text());
+            case Command.StartOperation c ->
+                    new CommandScope(
+                            Role.VOLUMES,
+                            List.of(c.volume()),
+                            "operation %s (%s) was started%s"
+                                    .formatted(
+                                            c.id(),
+                                            c.kind(),
+                                            c.volume().isEmpty()
+                                                    ? ""
+                                                    : " on volume " + c.volume()));
+            case Command.DrainServer c -> admin(c.server() + drain(c.draining()));
+            case Command.DrainDevice c ->
+                    admin(device(tables, c.server(), c.device()) + drain(c.draining()));
+            case Command.RemoveServer c -> admin(c.server() + " was removed");
+            case Command.RemoveDevice c ->
+                    admin(device(tables, c.server(), c.device()) + " was removed");
+            case Command.SetDeviceClass c ->
+                    admin(
+                            device(tables, c.server(), c.device())
+                                    + " got the class "
+                                    + c.deviceClass().name());
+            case Command.EnterMaintenance c -> admin(c.server() + " is in maintenance mode");
+            case Command.ExitMaintenance c -> admin(c.server() + " left maintenance mode");
+            case Command.Configure _, Command.SwitchBalancer _ ->
+                    admin("the cluster's settings were changed");
+            default ->
+                    throw new Refusal(
+                            ErrorCode.DENIED,
+                            "no token may send the command " + command.getClass().getSimpleName());
+        };
+    }
+
+    /** The description of the volumes replaces {@code %s} in the text. */
+    private static CommandScope volumes(List<String> names, String text) {
+        String first = names.isEmpty() ? "" : names.getFirst();
+        return new CommandScope(
+                Role.VOLUMES, names, text.replace("%s", "volume " + first + more(names.size())));
+    }
+
+    private static String more(int count) {
+        return count > 1 ? " and " + (count - 1) + " more" : "";
+    }
+
+    private static CommandScope volume(TablesView tables, VolumeId id, String text) {
+        return volumes(List.of(Views.name(tables, id)), text);
+    }
+
+    private static CommandScope job(TablesView tables, long id, String text) {
+        return volumes(names(tables, tables.jobs().get(id).map(JobRow::volumes)), text);
+    }
+
+    private static List<String> names(TablesView tables, Optional<List<VolumeId>> volumes) {
+        return volumes.map(ids -> ids.stream().map(id -> Views.name(tables, id)).toList())
+                .orElse(UNKNOWN);
+    }
+
+    private static CommandScope export(String name, String change) {
+        Optional<SnapshotName> snapshot = SnapshotName.of(name);
+        return new CommandScope(
+                Role.VOLUMES,
+                List.of(snapshot.map(SnapshotName::volume).orElse(name)),
+                (snapshot.isPresent() ? "snapshot " : "volume ") + name + " " + change);
+    }
+
+    private static CommandScope snapshots(List<Command.WantedSnapshot> wanted) {
+        String first =
+                wanted.stream().findFirst().map(one -> one.volume() + "@" + one.name()).orElse("");
+        return new CommandScope(
+                Role.VOLUMES,
+                wanted.stream().map(Command.WantedSnapshot::volume).toList(),
+                "snapshot "
+                        + first
+                        + more(wanted.size())
+                        + (wanted.size() > 1 ? " were" : " was")
+                        + " requested");
+    }
+
+    /**
+     * Adds the volumes of the schedules or jobs that share a volume with the command. The command
+     * would change such a schedule, or be refused with a message that lists its volumes.
+     */
+    private CommandScope and(TablesView tables, Stream<List<VolumeId>> groups) {
+        Set<VolumeId> own =
+                names.stream()
+                        .flatMap(name -> tables.names().get(name).stream())
+                        .collect(Collectors.toSet());
+        Stream<String> others =
+                groups.filter(group -> !Collections.disjoint(group, own))
+                        .flatMap(List::stream)
+                        .map(id -> Views.name(tables, id));
+        return new CommandScope(role, Stream.concat(names.stream(), others).toList(), text);
+    }
+
+    private static CommandScope admin(String text) {
+        return new CommandScope(Role.ADMIN, List.of(), text);
+    }
+
+    private static String drain(boolean draining) {
+        return draining ? " is being drained" : " may hold mirrors again";
+    }
+
+    private static String device(TablesView tables, ServerId server, DeviceId id) {
+        return "device %s of %s"
+                .formatted(
+                        tables.devices().get(id).map(DeviceRow::path).orElse(id.toString()),
+                        server);
+    }
+}

@@ -1,0 +1,114 @@
+package io.ashlar.metadata.catalog.plan;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.plan.Decision.Answered;
+import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.RenameRule;
+import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.Labels;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/** Validates the commands that change a volume's name or labels, and turns them into log events. */
+final class NamingPlans {
+
+    /**
+     * The names that Kubernetes and the CSI driver generate. A CSI volume id is the volume's name.
+     */
+    private static final Pattern CSI_NAME =
+            Pattern.compile("pvc-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|csi-[0-9a-f]{40}");
+
+    private NamingPlans() {}
+
+    static Decision rename(TablesView tables, LeaderView leader, Command.RenameVolume c) {
+        Optional<VolumeId> repeated =
+                tables.formerNames()
+                        .get(c.name())
+                        .filter(id -> !c.force() && Views.name(tables, id).equals(c.newName()));
+        if (repeated.isPresent()) {
+            return unchanged(tables, repeated.get());
+        }
+        VolumeRow volume = Views.named(tables, c.name());
+        if (c.name().equals(c.newName()) && (!c.force() || volume.formerNames().isEmpty())) {
+            return unchanged(tables, volume.id());
+        }
+        VolumePlans.checkName("volume", c.newName());
+        if (!volume.answersTo(c.newName())) {
+            VolumePlans.checkUnused(tables, c.newName());
+        }
+        if (c.force()) {
+            checkIdle(tables, volume);
+        } else {
+            checkMayKeepName(volume, c.newName());
+        }
+        // An older server would not find the volume by a former name.
+        SnapshotPlans.checkServers(tables, leader.reports(), ServerReport.RENAME, "renaming");
+        return new Proposed(new Event.VolumeRenamed(volume.id(), c.name(), c.newName(), c.force()));
+    }
+
+    private static void checkIdle(TablesView tables, VolumeRow volume) {
+        Optional<String> user = RenameRule.user(tables, volume);
+        if (user.isPresent()) {
+            throw new Refusal(
+                    ErrorCode.IN_USE,
+                    "the old names of volume '%s' cannot be freed while %s, because a client could reconnect to another volume: wait until that ends, or rename it without --force"
+                            .formatted(volume.name(), user.get()));
+        }
+    }
+
+    private static void checkMayKeepName(VolumeRow volume, String to) {
+        if (CSI_NAME.matcher(volume.name()).matches()) {
+            throw new Refusal(
+                    ErrorCode.IN_USE,
+                    "volume '%s' was created for Kubernetes, which finds it by this name: delete its PersistentVolume with the reclaim policy Retain, then add --force"
+                            .formatted(volume.name()));
+        }
+        if (RenameRule.formerNames(volume, to).size() > RenameRule.MAX_FORMER_NAMES) {
+            throw new Refusal(
+                    ErrorCode.CONFLICT,
+                    "volume '%s' has %d former names, which is the maximum: detach its clients, then add --force to free them"
+                            .formatted(volume.name(), RenameRule.MAX_FORMER_NAMES));
+        }
+    }
+
+    static Decision label(TablesView tables, Command.SetLabels c) {
+        VolumeRow volume = Views.named(tables, c.volume());
+        Map<String, String> next = new TreeMap<>(volume.labels());
+        next.keySet().removeAll(c.remove());
+        next.putAll(c.set());
+        checkLabels(next);
+        for (String key : c.set().keySet()) {
+            if (c.remove().contains(key)) {
+                throw new Refusal(
+                        ErrorCode.INVALID, "label '" + key + "' cannot be both set and removed");
+            }
+        }
+        return next.equals(volume.labels())
+                ? unchanged(tables, volume.id())
+                : new Proposed(new Event.VolumeLabelled(volume.id(), volume.labels(), next));
+    }
+
+    static void checkLabels(Map<String, String> labels) {
+        try {
+            Labels.check(labels);
+        } catch (StorageException e) {
+            throw new Refusal(e.code(), String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static Decision unchanged(TablesView tables, VolumeId volume) {
+        return new Answered(new Answer.Volume(Views.volume(tables, volume).orElseThrow()));
+    }
+}

@@ -1,0 +1,96 @@
+package io.ashlar.metadata.catalog.plan;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.plan.Decision.Answered;
+import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.OperationRule;
+import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.OperationAttempt;
+import io.ashlar.metadata.model.OperationRow;
+import io.ashlar.metadata.model.StoredOperation;
+import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.metadata.model.Utf8;
+import io.ashlar.metadata.table.TablesView;
+import java.util.List;
+import java.util.Optional;
+
+/** Validates the commands of long operations, and turns them into log events. */
+final class OperationPlans {
+
+    private OperationPlans() {}
+
+    static Decision start(TablesView tables, TokenRow token, Command.StartOperation c, long now) {
+        VolumePlans.checkName("operation", c.kind());
+        Optional<StoredOperation> stored = OperationRule.find(tables, c.id());
+        Optional<OperationRow> before = stored.map(StoredOperation::row);
+        if (before.isPresent()) {
+            OperationRow row = before.get();
+            if (row.token() != token.id() || row.fingerprint() != c.fingerprint()) {
+                throw DelegationPlans.reusedKey();
+            }
+            if (!OperationRule.mayRestart(row, now)) {
+                boolean started =
+                        row.state() == OperationRow.State.RUNNING
+                                && stored.orElseThrow().starter().equals(c.starter());
+                return new Answered(new Answer.Operations(List.of(row), started, now));
+            }
+        }
+        if (OperationRule.isBusy(tables, token.id(), now)) {
+            throw new Refusal(
+                    ErrorCode.IN_USE,
+                    "token '%s' has %d running operations, which is the maximum: try again when one has ended"
+                            .formatted(token.name(), OperationRule.MAX_RUNNING));
+        }
+        OperationRow row =
+                new OperationRow(
+                        c.id(),
+                        token.id(),
+                        c.fingerprint(),
+                        c.kind(),
+                        c.volume(),
+                        before.map(OperationRow::attempt).orElse(0L) + 1,
+                        OperationRow.State.RUNNING,
+                        0,
+                        "",
+                        Optional.empty(),
+                        before.map(OperationRow::createdAtMillis).orElse(now),
+                        now);
+        return new Proposed(new Event.OperationStarted(new StoredOperation(row, c.starter())));
+    }
+
+    static Decision update(TablesView tables, LeaderView leader, Command.UpdateOperation c) {
+        if (!(c.progress() >= 0 && c.progress() <= 1)
+                || Utf8.length(c.result()) > OperationRow.MAX_RESULT_BYTES) {
+            throw new Refusal(
+                    ErrorCode.INVALID,
+                    "an operation's progress must be from 0 to 1, and its result at most %d bytes"
+                            .formatted(OperationRow.MAX_RESULT_BYTES));
+        }
+        if (OperationRule.running(tables, c.attempt()).isPresent()) {
+            return new Proposed(
+                    new Event.OperationUpdated(
+                            c.attempt(),
+                            c.state(),
+                            c.progress(),
+                            c.result(),
+                            c.error(),
+                            leader.clockMillis()));
+        }
+        return OperationRule.find(tables, c.attempt().operation())
+                .map(StoredOperation::row)
+                .filter(row -> row.attempt() == c.attempt().attempt() && row.state() == c.state())
+                .map(_ -> new Answered(new Answer.Done()))
+                .orElseThrow(() -> fenced(c.attempt()));
+    }
+
+    static Refusal fenced(OperationAttempt attempt) {
+        return new Refusal(
+                ErrorCode.FENCED,
+                "attempt %d of operation %s is not running"
+                        .formatted(attempt.attempt(), attempt.operation()));
+    }
+}

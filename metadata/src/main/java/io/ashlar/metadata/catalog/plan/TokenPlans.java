@@ -1,0 +1,95 @@
+package io.ashlar.metadata.catalog.plan;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.plan.Decision.Answered;
+import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.TokenRule;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.Role;
+import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.metadata.table.TablesView;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Validates the commands that create or revoke an API token, and turns them into log events. */
+final class TokenPlans {
+
+    private static final Duration MAX_LIFETIME = Duration.ofDays(3650);
+    private static final Pattern HASH = Pattern.compile("[0-9a-f]{64}");
+
+    private TokenPlans() {}
+
+    static Decision create(TablesView tables, LeaderView leader, Command.CreateToken c) {
+        check(c);
+        long now = leader.clockMillis();
+        List<TokenRow> all = tables.tokens().rows();
+        for (TokenRow row : all) {
+            if (row.name().equals(c.name()) && row.hash().equals(c.hash())) {
+                return new Answered(TokenRule.answer(tables, List.of(row), now));
+            }
+            if (row.name().equals(c.name())) {
+                throw new Refusal(
+                        ErrorCode.ALREADY_EXISTS,
+                        "token '%s' exists; choose another name or revoke it first"
+                                .formatted(c.name()));
+            }
+            if (row.hash().equals(c.hash())) {
+                throw invalid("another token has the same secret");
+            }
+        }
+        if (all.size() >= TokenRow.MAX_TOKENS) {
+            throw invalid(
+                    "a cluster has at most %d tokens, including expired ones: revoke one first"
+                            .formatted(TokenRow.MAX_TOKENS));
+        }
+        return new Proposed(
+                new Event.TokenCreated(
+                        new TokenRow(
+                                0,
+                                c.name(),
+                                c.hash(),
+                                c.role(),
+                                c.prefix(),
+                                c.quota(),
+                                now,
+                                now + c.lifetime().toMillis())));
+    }
+
+    private static void check(Command.CreateToken c) {
+        VolumePlans.checkName("token", c.name());
+        if (!HASH.matcher(c.hash()).matches()) {
+            throw invalid("a token's hash must be 64 lower-case hexadecimal digits");
+        }
+        if (!c.prefix().isEmpty()) {
+            VolumePlans.checkName("the prefix of a volume", c.prefix());
+        }
+        if (c.quota().bytes() < 0 || c.quota().volumes() < 0) {
+            throw invalid("a quota cannot be negative");
+        }
+        if (c.role() == Role.ADMIN && !(c.prefix().isEmpty() && c.quota().equals(Quota.NONE))) {
+            throw invalid("an admin token cannot have a prefix or a quota: use the role volumes");
+        }
+        if (c.lifetime().compareTo(MAX_LIFETIME) > 0 || !c.lifetime().isPositive()) {
+            throw invalid(
+                    "a token must expire in the future, within %d days"
+                            .formatted(MAX_LIFETIME.toDays()));
+        }
+    }
+
+    static Decision revoke(TablesView tables, Command.RevokeToken c) {
+        return tables.tokens().rows().stream()
+                .filter(row -> row.name().equals(c.name()))
+                .findFirst()
+                .map(row -> new Proposed(new Event.TokenRevoked(row.id())))
+                .orElseThrow(() -> new Refusal(ErrorCode.NOT_FOUND, "no token '" + c.name() + "'"));
+    }
+
+    private static Refusal invalid(String message) {
+        return new Refusal(ErrorCode.INVALID, message);
+    }
+}

@@ -1,0 +1,74 @@
+package io.ashlar.metadata.catalog.rules;
+
+import io.ashlar.metadata.model.OperationAttempt;
+import io.ashlar.metadata.model.OperationRow;
+import io.ashlar.metadata.model.StoredOperation;
+import io.ashlar.metadata.model.TokenKey;
+import io.ashlar.metadata.table.TablesView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/** Checks on long operations, shared by planning, applying and queries. */
+public final class OperationRule {
+
+    /** The maximum number of a token's operations that run at once. */
+    public static final int MAX_RUNNING = 8;
+
+    /** The maximum number of stored operations of a token. */
+    public static final int MAX_STORED = 100;
+
+    private static final long KEEP_MILLIS = Duration.ofHours(24).toMillis();
+
+    private OperationRule() {}
+
+    /** Returns an operation, even if it has expired. */
+    public static Optional<StoredOperation> find(TablesView tables, UUID id) {
+        return tables.operationOwners()
+                .get(id)
+                .flatMap(token -> tables.operations().get(new TokenKey(token, id)));
+    }
+
+    /** Returns the operation if this attempt of it is running. */
+    public static Optional<StoredOperation> running(TablesView tables, OperationAttempt attempt) {
+        return find(tables, attempt.operation())
+                .filter(found -> found.row().attempt() == attempt.attempt())
+                .filter(found -> found.row().state() == OperationRow.State.RUNNING);
+    }
+
+    /** Returns the stored operations of a token. */
+    public static List<OperationRow> of(TablesView tables, long token) {
+        List<OperationRow> rows = new ArrayList<>();
+        tables.operations()
+                .scan(
+                        TokenKey.first(token),
+                        TokenKey.last(token),
+                        (_, stored) -> rows.add(stored.row()));
+        return rows;
+    }
+
+    /** Whether a process is still working on an operation. */
+    public static boolean isActive(OperationRow row, long nowMillis) {
+        return row.state() == OperationRow.State.RUNNING && !row.interrupted(nowMillis);
+    }
+
+    /** Whether an operation is too old to be shown. It is removed when its token starts another. */
+    public static boolean isExpired(OperationRow row, long nowMillis) {
+        return nowMillis - row.updatedAtMillis() >= KEEP_MILLIS;
+    }
+
+    /** Whether a further attempt of an operation may start. */
+    public static boolean mayRestart(OperationRow row, long nowMillis) {
+        return row.state() == OperationRow.State.FAILED
+                || row.interrupted(nowMillis)
+                || isExpired(row, nowMillis);
+    }
+
+    /** Whether a token already runs as many operations as it may. */
+    public static boolean isBusy(TablesView tables, long token, long nowMillis) {
+        return of(tables, token).stream().filter(row -> isActive(row, nowMillis)).count()
+                >= MAX_RUNNING;
+    }
+}

@@ -1,0 +1,12 @@
+package io.ashlar.metadata.model;
+
+import io.ashlar.common.api.Internal;
+import java.util.UUID;
+
+/**
+ * One attempt to run a long operation. It fences the commands of earlier attempts.
+ *
+ * @param attempt the attempt's number, from 1
+ */
+@Internal
+public record OperationAttempt(UUID operation, long attempt) {}

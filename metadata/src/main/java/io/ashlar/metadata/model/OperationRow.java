@@ -1,0 +1,69 @@
+package io.ashlar.metadata.model;
+
+import io.ashlar.common.api.Internal;
+import io.ashlar.common.error.ErrorCode;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * A long operation that an API process runs, such as a restore.
+ *
+ * @param token the id of the token that started it
+ * @param fingerprint a hash of its request
+ * @param attempt the number of its latest attempt, from 1
+ * @param progress the completed fraction, from 0 to 1
+ * @param result opaque text of at most {@link #MAX_RESULT_BYTES} in UTF-8
+ * @param error the reason why it failed
+ */
+@Internal
+public record OperationRow(
+        UUID id,
+        long token,
+        long fingerprint,
+        String kind,
+        String volume,
+        long attempt,
+        State state,
+        double progress,
+        String result,
+        Optional<ErrorCode> error,
+        long createdAtMillis,
+        long updatedAtMillis) {
+
+    /** A running operation that is not updated for this long counts as interrupted. */
+    public static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    /** The maximum size of a result. */
+    public static final int MAX_RESULT_BYTES = 16 << 10;
+
+    /** The state of the latest attempt. */
+    public enum State {
+        RUNNING,
+        SUCCEEDED,
+        FAILED
+    }
+
+    /** Whether its process has stopped reporting at this time, in ms since 1970. */
+    public boolean interrupted(long nowMillis) {
+        return state == State.RUNNING && nowMillis - updatedAtMillis >= TIMEOUT.toMillis();
+    }
+
+    /** Returns a copy with the values that its process reported. */
+    public OperationRow updated(
+            State next, double done, String text, Optional<ErrorCode> code, long atMillis) {
+        return new OperationRow(
+                id,
+                token,
+                fingerprint,
+                kind,
+                volume,
+                attempt,
+                next,
+                done,
+                text,
+                code,
+                createdAtMillis,
+                atMillis);
+    }
+}

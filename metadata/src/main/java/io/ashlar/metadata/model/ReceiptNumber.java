@@ -1,0 +1,17 @@
+package io.ashlar.metadata.model;
+
+import io.ashlar.common.api.Internal;
+import java.util.Comparator;
+
+/** The position of a receipt among those of its token, which are numbered consecutively. */
+@Internal
+public record ReceiptNumber(long token, long number) implements Comparable<ReceiptNumber> {
+
+    private static final Comparator<ReceiptNumber> ORDER =
+            Comparator.comparingLong(ReceiptNumber::token).thenComparingLong(ReceiptNumber::number);
+
+    @Override
+    public int compareTo(ReceiptNumber other) {
+        return ORDER.compare(this, other);
+    }
+}

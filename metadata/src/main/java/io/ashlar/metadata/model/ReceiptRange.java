@@ -1,0 +1,11 @@
+package io.ashlar.metadata.model;
+
+import io.ashlar.common.api.Internal;
+
+/** The numbers of a token's stored receipts, from {@code first} to before {@code next}. */
+@Internal
+public record ReceiptRange(long first, long next) {
+
+    /** The range of a token without receipts. */
+    public static final ReceiptRange EMPTY = new ReceiptRange(0, 0);
+}

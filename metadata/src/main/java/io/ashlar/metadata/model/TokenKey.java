@@ -1,0 +1,31 @@
+package io.ashlar.metadata.model;
+
+import io.ashlar.common.api.Internal;
+import java.util.Comparator;
+import java.util.UUID;
+
+/** The key of a token's receipt or operation. Ids sort as unsigned numbers, as they are stored. */
+@Internal
+public record TokenKey(long token, UUID id) implements Comparable<TokenKey> {
+
+    private static final Comparator<TokenKey> ORDER =
+            Comparator.comparingLong(TokenKey::token)
+                    .thenComparing(key -> key.id().getMostSignificantBits(), Long::compareUnsigned)
+                    .thenComparing(
+                            key -> key.id().getLeastSignificantBits(), Long::compareUnsigned);
+
+    /** Returns the lowest key of a token. */
+    public static TokenKey first(long token) {
+        return new TokenKey(token, new UUID(0, 0));
+    }
+
+    /** Returns the highest key of a token. */
+    public static TokenKey last(long token) {
+        return new TokenKey(token, new UUID(-1, -1));
+    }
+
+    @Override
+    public int compareTo(TokenKey other) {
+        return ORDER.compare(this, other);
+    }
+}

@@ -1,0 +1,24 @@
+package io.ashlar.metadata.model;
+
+import io.ashlar.common.api.Internal;
+
+/** Checks on text that callers store in the tables. */
+@Internal
+public final class Utf8 {
+
+    private Utf8() {}
+
+    /** Returns the number of bytes in the text's encoding. */
+    public static long length(String text) {
+        return text.codePoints()
+                .mapToLong(c -> c < 0x80 ? 1 : c < 0x800 ? 2 : c < 0x10000 ? 3 : 4)
+                .sum();
+    }
+
+    /** Whether the text has no control character, and no surrogate that cannot be encoded. */
+    public static boolean isOneLine(String text) {
+        return text.codePoints()
+                .noneMatch(c ->
+                        Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE);
+    }
+}
