@@ -7,7 +7,7 @@ import io.ashlar.ops.report.StatusReport;
 import io.ashlar.ops.report.TopReport;
 
 /**
- * The cluster data that the web console shows, apart from the volume list. Each field has the same
+ * The cluster data that the web console shows, apart from the volume list. Each report has the same
  * content as the JSON output of the corresponding {@code ashlar} command.
  */
 record ClusterReport(
@@ -15,4 +15,9 @@ record ClusterReport(
         ServersReport servers,
         ExplainReport explain,
         EventsReport events,
-        TopReport top) {}
+        TopReport top,
+        Unhealthy unhealthy) {
+
+    /** The numbers of volumes in each state other than healthy. */
+    record Unhealthy(long unavailable, long degraded) {}
+}

@@ -5,8 +5,10 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.raft.PeerState;
+import io.ashlar.ops.action.Answers;
 import io.ashlar.ops.explain.ClusterTables;
 import io.ashlar.ops.explain.Explanation;
 import io.ashlar.ops.explain.Overview;
@@ -19,42 +21,64 @@ import io.ashlar.ops.report.StatusReport;
 import io.ashlar.ops.report.TopReport;
 import io.ashlar.ops.report.VolumeReport;
 import io.ashlar.ops.report.VolumesReport;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.SequencedMap;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
  * Queries the metadata group for the console, and caches the results. It refreshes at most once per
- * second, however many browsers are open, and not at all without requests. Thread-safe.
+ * second, however many browsers are open, and not at all without requests. Results that need all
+ * volumes or snapshots are refreshed less often in a large cluster. Thread-safe.
  */
 public final class ClusterWatch {
 
     private static final int SHOWN_EVENTS = 50;
 
-    /** The number of volumes whose details are cached. A page shows only one or two. */
-    private static final int MAX_DETAILS = 64;
+    /** The number of volumes whose details are cached, and of cached pages of the volume list. */
+    private static final int MAX_CACHED = 16;
 
-    /** The result of one refresh, with its serialized forms. */
-    private record View(
-            State state,
-            Content shown,
-            Answer.Volumes volumes,
-            Content listed,
-            Optional<ClusterTables> tables) {}
+    /** The number of searches that may read the volume list at the same time. */
+    static final int MAX_SEARCHES = 4;
+
+    /** The result of one refresh, with its serialized form. */
+    private record View(State state, Content shown, Optional<ClusterTables> tables) {}
 
     /** The details of one volume: the output of 'volume show' and 'explain'. */
     private record Detail(VolumeReport volume, Explanation explanation) {}
 
+    /** The facts whose change makes the cached health of the volumes obsolete at once. */
+    private record Faults(int serversAlive, long devicesOnline, boolean degraded, boolean waiting) {
+
+        static Faults of(Answer.Status status, Answer.Servers servers) {
+            return new Faults(
+                    status.serversAlive(),
+                    servers.devices().stream()
+                            .filter(device -> device.state() == DeviceState.ONLINE)
+                            .count(),
+                    status.extentsBelowPolicy() > 0,
+                    !Overview.waiting(status).isEmpty());
+        }
+    }
+
     private final MetadataClient metadata;
     private final Supplier<List<PeerState>> peers;
-    private final CachedQuery<View> latest = new CachedQuery<>(this::ask, System::nanoTime);
-    private final SequencedMap<String, CachedQuery<Optional<Content>>> details =
-            new LinkedHashMap<>();
+    private final CachedQuery<View> latest;
+    private final CachedQuery<Content> allVolumes;
+    private final CachedQuery<Scanned> backups;
+    private final CachedQuery<Scanned> snapshots;
+    private final RecentQueries<String, Optional<Content>> details;
+    private final RecentQueries<VolumeSearch, Scanned> pages;
+    private final RecentQueries<Faults, DegradedVolumes> degraded;
+    private final Semaphore searches = new Semaphore(MAX_SEARCHES);
 
-    /** Written by only one refresh at a time. */
+    // Each of these is written by only one query at a time.
     private volatile View last;
+    private volatile Faults faults = new Faults(0, 0, false, false);
+    private volatile Set<String> waiting = Set.of();
+    private volatile Content listed = listed(new Answer.Volumes(List.of()));
 
     /**
      * Creates the watch without sending a query.
@@ -63,11 +87,32 @@ public final class ClusterWatch {
      * @param peers supplies the states of the metadata peers
      */
     public ClusterWatch(MetadataClient metadata, Supplier<List<PeerState>> peers) {
+        this(metadata, peers, System::nanoTime);
+    }
+
+    ClusterWatch(MetadataClient metadata, Supplier<List<PeerState>> peers, LongSupplier clock) {
         this.metadata = metadata;
         this.peers = peers;
         State nothing = new State(0, Optional.empty(), Optional.empty());
-        Answer.Volumes none = new Answer.Volumes(List.of());
-        this.last = new View(nothing, shown(nothing), none, listed(none), Optional.empty());
+        this.last = new View(nothing, shown(nothing), Optional.empty());
+        this.latest = new CachedQuery<>(this::ask, clock);
+        this.allVolumes = new CachedQuery<>(this::listAll, clock);
+        this.backups = new CachedQuery<>(() -> BackupSummary.read(metadata), Scanned::rows, clock);
+        this.snapshots =
+                new CachedQuery<>(() -> SnapshotSummary.read(metadata), Scanned::rows, clock);
+        this.details =
+                new RecentQueries<>(
+                        MAX_CACHED, name -> new CachedQuery<>(() -> askFor(name), clock));
+        this.pages =
+                new RecentQueries<>(
+                        MAX_CACHED,
+                        search -> new CachedQuery<>(() -> search(search), Scanned::rows, clock));
+        this.degraded =
+                new RecentQueries<>(
+                        1,
+                        known ->
+                                new CachedQuery<>(
+                                        () -> findDegraded(known), DegradedVolumes::read, clock));
     }
 
     private static Content shown(State state) {
@@ -83,14 +128,62 @@ public final class ClusterWatch {
         return latest.get().shown;
     }
 
-    /** The JSON of a {@link VolumesReport}. */
+    /** The JSON of a {@link VolumesReport} with all volumes. Its memory grows with their number. */
     Content volumes() {
-        return latest.get().listed;
+        return allVolumes.get();
+    }
+
+    /** The JSON of a {@link VolumePage}. */
+    Content page(VolumeSearch search) {
+        return pages.get(search).content();
+    }
+
+    /** The JSON of a {@link BackupSummary}. */
+    Content backups() {
+        return backups.get().content();
+    }
+
+    /** The JSON of a {@link SnapshotSummary}. */
+    Content snapshots() {
+        return snapshots.get().content();
+    }
+
+    /** The details of one volume as JSON; empty if the volume does not exist. */
+    Optional<Content> volume(String name) {
+        return details.get(name);
+    }
+
+    private Content listAll() {
+        try {
+            listed = listed(Answers.volumePages(metadata).all(true));
+        } catch (StorageException _) {
+            // The previous list stays, and the state reports the failure.
+        }
+        return listed;
+    }
+
+    private Scanned search(VolumeSearch search) {
+        if (!searches.tryAcquire()) {
+            throw new StorageException(
+                    ErrorCode.UNAVAILABLE, "too many searches of the volume list are running");
+        }
+        try {
+            VolumePage page = VolumePage.read(metadata, search);
+            return Scanned.json(page, page.total());
+        } finally {
+            searches.release();
+        }
+    }
+
+    private DegradedVolumes findDegraded(Faults known) {
+        return known.degraded || known.waiting
+                ? DegradedVolumes.scan(metadata, waiting)
+                : DegradedVolumes.NONE;
     }
 
     private View ask() {
         try {
-            last = view(Overview.ask(metadata, peers));
+            last = refresh();
         } catch (StorageException e) {
             State before = last.state;
             State now =
@@ -98,55 +191,39 @@ public final class ClusterWatch {
                             before.atMillis(),
                             Optional.of(String.valueOf(e.getMessage())),
                             before.cluster());
-            last = new View(now, shown(now), last.volumes, last.listed, last.tables);
+            last = new View(now, shown(now), last.tables);
         }
         return last;
     }
 
+    private View refresh() {
+        Answer.Status status =
+                Answers.expect(metadata.ask(new Query.ShowStatus()), Answer.Status.class);
+        Answer.Servers servers =
+                Answers.expect(metadata.ask(new Query.ListServers(true)), Answer.Servers.class);
+        Faults now = Faults.of(status, servers);
+        if (!now.equals(faults)) {
+            faults = now;
+            pages.clear();
+        }
+        waiting = Overview.waiting(status);
+        DegradedVolumes found = degraded.get(now);
+        Overview overview =
+                Overview.of(metadata, peers, status, servers, found.examined(), found.omitted());
+        ClusterReport report =
+                new ClusterReport(
+                        StatusReport.of(status),
+                        ServersReport.of(servers),
+                        new ExplainReport(overview.troubles(), overview.unexplained()),
+                        events(overview.cluster().history().news()),
+                        TopReport.of(servers.reports().values()),
+                        found.counts());
+        State state = new State(System.currentTimeMillis(), Optional.empty(), Optional.of(report));
+        return new View(state, shown(state), Optional.of(overview.cluster()));
+    }
+
     private static EventsReport events(List<NewsRow> news) {
         return EventsReport.of(news.subList(Math.max(0, news.size() - SHOWN_EVENTS), news.size()));
-    }
-
-    private View view(Overview overview) {
-        State state =
-                new State(
-                        System.currentTimeMillis(),
-                        Optional.empty(),
-                        Optional.of(
-                                new ClusterReport(
-                                        StatusReport.of(overview.status()),
-                                        ServersReport.of(overview.servers()),
-                                        new ExplainReport(
-                                                overview.troubles(), overview.unexplained()),
-                                        events(overview.cluster().history().news()),
-                                        TopReport.of(overview.servers().reports().values()))));
-        return new View(
-                state,
-                shown(state),
-                overview.volumes(),
-                // The list can be long and rarely changes, so reuse its serialized form.
-                overview.volumes().equals(last.volumes) ? last.listed : listed(overview.volumes()),
-                Optional.of(overview.cluster()));
-    }
-
-    /**
-     * The details of one volume as JSON; empty if the volume does not exist.
-     *
-     * @throws java.util.concurrent.CompletionException if the group does not answer
-     */
-    Optional<Content> volume(String name) {
-        return detail(name).get();
-    }
-
-    private synchronized CachedQuery<Optional<Content>> detail(String name) {
-        CachedQuery<Optional<Content>> known =
-                Optional.ofNullable(details.remove(name))
-                        .orElseGet(() -> new CachedQuery<>(() -> askFor(name), System::nanoTime));
-        details.put(name, known); // most recently used last
-        if (details.size() > MAX_DETAILS) {
-            details.pollFirstEntry();
-        }
-        return known;
     }
 
     private Optional<Content> askFor(String name) {

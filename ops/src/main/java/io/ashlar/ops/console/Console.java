@@ -17,7 +17,8 @@ import java.util.concurrent.Executors;
 
 /**
  * The console's HTTP server, which serves the page and its JSON data. It accepts only GET and HEAD,
- * and cannot change the cluster. Each request runs on a virtual thread.
+ * and cannot change the cluster. Each request runs on a virtual thread. In addition to the site, it
+ * serves the complete volume list for scripts.
  */
 public final class Console implements AutoCloseable {
 
@@ -28,12 +29,14 @@ public final class Console implements AutoCloseable {
                     "sun.net.httpserver.maxRspTime", "30",
                     "jdk.httpserver.maxConnections", "256");
 
+    private final ClusterWatch watch;
     private final ConsoleSite site;
     private final HostRule hosts;
     private final HttpServer server;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
     private Console(HostPort listen, ClusterWatch watch) throws IOException {
+        this.watch = watch;
         this.site = new ConsoleSite(watch);
         this.hosts = new HostRule(listen);
         this.server = HttpServer.create(listen.resolve(), 0);
@@ -82,7 +85,10 @@ public final class Console implements AutoCloseable {
     private void serve(HttpExchange exchange) throws IOException {
         String path = exchange.getRequestURI().getRawPath();
         try {
-            Optional<Content> content = site.file(path).or(() -> site.data(path));
+            Optional<Content> content =
+                    path.equals("/volumes.json")
+                            ? Optional.of(watch.volumes())
+                            : site.file(path).or(() -> site.data(path));
             if (content.isPresent()) {
                 send(exchange, content.get());
             } else {

@@ -3,15 +3,14 @@ package io.ashlar.ops.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.common.api.Internal;
-import io.ashlar.common.error.StorageException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLDecoder;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 
 /**
  * The files and data of the console, independent of the HTTP server. Paths start with a slash and
@@ -20,17 +19,21 @@ import java.util.concurrent.CompletionException;
 @Internal
 public final class ConsoleSite {
 
-    /** The static files and their content types. */
-    private static final Map<String, String> PAGE =
-            Map.of(
-                    "index.html", "text/html; charset=utf-8",
-                    "console.css", "text/css; charset=utf-8",
-                    "console.js", "text/javascript; charset=utf-8",
-                    "volumes.js", "text/javascript; charset=utf-8",
-                    "servers.js", "text/javascript; charset=utf-8",
-                    "words.js", "text/javascript; charset=utf-8",
-                    "dom.js", "text/javascript; charset=utf-8",
-                    "icon.svg", "image/svg+xml");
+    private static final List<String> SCRIPTS =
+            List.of(
+                    "backups",
+                    "capacity",
+                    "chart",
+                    "console",
+                    "detail",
+                    "dom",
+                    "problems",
+                    "rates",
+                    "servers",
+                    "session",
+                    "snapshots",
+                    "volumes",
+                    "words");
 
     /**
      * The headers of every response. They allow only the page's own scripts to run, even if a
@@ -56,9 +59,15 @@ public final class ConsoleSite {
 
     /** Loads the static files. */
     public ConsoleSite(ClusterWatch watch) {
-        PAGE.forEach((name, type) -> page.put("/" + name, new Content(type, resource(name))));
-        page.put("/", Objects.requireNonNull(page.remove("/index.html")));
+        page.put("/", new Content("text/html; charset=utf-8", resource("index.html")));
+        load("console.css", "text/css; charset=utf-8");
+        load("icon.svg", "image/svg+xml");
+        SCRIPTS.forEach(name -> load(name + ".js", "text/javascript; charset=utf-8"));
         this.watch = watch;
+    }
+
+    private void load(String name, String type) {
+        page.put("/" + name, new Content(type, resource(name)));
     }
 
     private static byte[] resource(String name) {
@@ -75,23 +84,23 @@ public final class ConsoleSite {
     }
 
     /**
-     * Returns cluster data, or empty if the path names none. May block.
+     * Returns cluster data, or empty if the path names none. May block. No answer holds all
+     * volumes.
      *
      * @param rawPath the path without a query, still percent-encoded
      * @throws StorageException if the metadata group does not answer
      */
     public Optional<Content> data(String rawPath) {
-        try {
-            return switch (rawPath) {
-                case "/state.json" -> Optional.of(watch.state());
-                case "/volumes.json" -> Optional.of(watch.volumes());
-                case String volume when volume.startsWith("/volume/") ->
-                        decode(volume.substring(8)).flatMap(watch::volume);
-                default -> Optional.empty();
-            };
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof StorageException failure ? failure : e;
-        }
+        return switch (rawPath) {
+            case "/state.json" -> Optional.of(watch.state());
+            case "/backups.json" -> Optional.of(watch.backups());
+            case "/snapshots.json" -> Optional.of(watch.snapshots());
+            case String list when list.startsWith("/list/") ->
+                    VolumeSearch.decode(list.substring("/list/".length())).map(watch::page);
+            case String volume when volume.startsWith("/volume/") ->
+                    decode(volume.substring("/volume/".length())).flatMap(watch::volume);
+            default -> Optional.empty();
+        };
     }
 
     private static Optional<String> decode(String encoded) {

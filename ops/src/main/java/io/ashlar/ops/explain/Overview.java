@@ -37,7 +37,7 @@ public record Overview(
     private static final int RECENT_EVENTS = 1000;
 
     /** The maximum number of volumes examined. Each costs a query, and a few show the causes. */
-    private static final int MAX_EXAMINED = 20;
+    public static final int MAX_EXAMINED = 20;
 
     /**
      * Queries the metadata group and diagnoses the cluster, with a bounded number of queries.
@@ -52,6 +52,23 @@ public record Overview(
                 new VolumePages(query -> ask(metadata, query, Answer.Volumes.class))
                         .withRetained()
                         .all(true);
+        return of(metadata, peers, status, servers, volumes, 0);
+    }
+
+    /**
+     * Diagnoses the cluster from answers that the caller already has.
+     *
+     * @param volumes at least the most degraded volumes and those whose writes wait, by name
+     * @param omitted the number of degraded volumes that are not in {@code volumes}
+     * @throws StorageException if a query fails
+     */
+    public static Overview of(
+            MetadataClient metadata,
+            Supplier<List<PeerState>> peers,
+            Answer.Status status,
+            Answer.Servers servers,
+            Answer.Volumes volumes,
+            long omitted) {
         List<VolumeRow> degraded =
                 Stream.concat(waiting(status, volumes), degraded(volumes).stream())
                         .distinct()
@@ -77,7 +94,7 @@ public record Overview(
                 servers,
                 withoutDeleted(volumes),
                 List.copyOf(troubles),
-                Math.max(0, degraded.size() - MAX_EXAMINED));
+                omitted + Math.max(0, degraded.size() - MAX_EXAMINED));
     }
 
     /** Leaves out the deleted volumes, which are diagnosed because their snapshots were kept. */
@@ -95,12 +112,16 @@ public record Overview(
 
     /** Returns the volumes whose writes wait. They need not be degraded, nor the most degraded. */
     private static Stream<VolumeRow> waiting(Answer.Status status, Answer.Volumes volumes) {
-        Set<String> names =
-                status.problems().stream()
-                        .filter(problem -> problem.kind().equals(Problem.WRITES_WAIT))
-                        .map(Problem::subject)
-                        .collect(Collectors.toSet());
+        Set<String> names = waiting(status);
         return volumes.volumes().stream().filter(volume -> names.contains(volume.name()));
+    }
+
+    /** Returns the names of the first volumes whose writes wait for more in-sync mirrors. */
+    public static Set<String> waiting(Answer.Status status) {
+        return status.problems().stream()
+                .filter(problem -> problem.kind().equals(Problem.WRITES_WAIT))
+                .map(Problem::subject)
+                .collect(Collectors.toSet());
     }
 
     /** Reads the recent events; empty if the group runs a version that records none. */

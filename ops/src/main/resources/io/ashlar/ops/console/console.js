@@ -1,27 +1,28 @@
+import { showBackups } from './backups.js';
+import { showCapacity } from './capacity.js';
+import { refreshDetail } from './detail.js';
 import { element, show, whenChanged } from './dom.js';
+import { showProblems } from './problems.js';
+import { rateCharts, record, total } from './rates.js';
 import { isFull, showServers } from './servers.js';
-import { opened, showDetail, showRates, showVolumes } from './volumes.js';
-import { URGENCY, bytes, count, moment, past } from './words.js';
+import { fetchJson, signedOut } from './session.js';
+import { showSnapshots } from './snapshots.js';
+import { refreshVolumes, showRates } from './volumes.js';
+import { bytes, count, moment } from './words.js';
 
 const EVERY_MILLIS = 1000;
-const LABELS = [['since', 'Since'], ['why', 'Why'], ['doing', 'Now'], ['todo', 'To do']];
+const SLOW_MILLIS = 3000;
 
 const stale = document.getElementById('stale');
 const summary = document.getElementById('summary');
+const charts = rateCharts();
+document.getElementById('rates').append(charts.node);
 
-async function fetchJson(path) {
-  const answer = await fetch(path, { signal: AbortSignal.timeout(20_000) });
-  if (!answer.ok) throw new Error((await answer.text()).trim());
-  return answer.json();
-}
-
-const drawSummary = whenChanged((volumes, servers, troubles) => {
-  const waiting = volumes.filter((volume) => volume.health === 'unavailable').length;
-  const degraded = volumes.filter((volume) => volume.health === 'degraded').length;
+const drawSummary = whenChanged(({ unavailable: waiting, degraded }, servers, troubles) => {
   const gone = servers.filter((server) => server.state !== 'alive').length;
   const parts = [];
   if (waiting) parts.push(`${count(waiting, 'volume')} unavailable`);
-  if (degraded) parts.push(waiting ? `${degraded} degraded` : `${count(degraded, 'volume')} degraded`);
+  if (degraded) parts.push(waiting ? `${degraded.toLocaleString('en')} degraded` : `${count(degraded, 'volume')} degraded`);
   if (gone) parts.push(`${count(gone, 'server')} down`);
   const full = servers.flatMap((server) => server.devices).filter(isFull).length;
   if (full) parts.push(`${count(full, 'device')} full`);
@@ -29,35 +30,6 @@ const drawSummary = whenChanged((volumes, servers, troubles) => {
   summary.textContent = all;
   document.title = parts.length ? `${summary.textContent} · Ashlar` : 'Ashlar';
 });
-
-const drawTroubles = whenChanged((explain) => {
-  const more = explain.more ? [element('p.quiet', {}, `${count(explain.more, 'more volume')} in the list below`)] : [];
-  show(document.getElementById('troubles'), ...explain.explanations.map(trouble), ...more);
-});
-
-function trouble(explanation) {
-  return element('article', {},
-    ...explanation.findings.map((finding) => element('div.finding', {},
-      element(`p.urgency.${finding.urgency.toLowerCase().replace('_', '-')}`, {}, URGENCY[finding.urgency]),
-      element('div', {},
-        element('h3', {}, finding.what),
-        element('dl', {}, ...LABELS.filter(([key]) => finding[key]).flatMap(([key, label]) =>
-          [element('dt', {}, label), element('dd', {}, finding[key])])),
-      ))),
-    ...(explanation.outlook ? [element('p.outlook', {}, explanation.outlook)] : []),
-  );
-}
-
-/** Adds each finding's start time and age as text, which changes as time passes. */
-function dated(explain) {
-  const date = (finding) => (finding.sinceMillis
-    ? { ...finding, since: `${moment(finding.sinceMillis)}, for ${past(finding.sinceMillis)}` }
-    : finding);
-  return {
-    ...explain,
-    explanations: explain.explanations.map((one) => ({ ...one, findings: one.findings.map(date) })),
-  };
-}
 
 const drawEvents = whenChanged(({ events }) => {
   const section = document.getElementById('events');
@@ -68,7 +40,6 @@ const drawEvents = whenChanged(({ events }) => {
 });
 
 const drawServers = whenChanged(showServers);
-const drawVolumes = whenChanged(showVolumes);
 
 const drawGroup = whenChanged((status) => {
   document.getElementById('group').textContent =
@@ -77,54 +48,72 @@ const drawGroup = whenChanged((status) => {
 
 /** Shows the total I/O of all clients. */
 const drawTraffic = whenChanged(({ volumes }) => {
-  const sum = (key) => volumes.reduce((all, volume) => all + volume[key], 0);
-  const requests = sum('reads') + sum('writes');
+  const { reads, writes, readBytes, writtenBytes } = total(volumes);
+  const requests = reads + writes;
   document.getElementById('traffic').textContent = requests
-    ? `${count(requests, 'request')} per second: ${bytes(sum('readBytes'))} read, ${bytes(sum('writtenBytes'))} written`
+    ? `${count(requests, 'request')} per second: ${bytes(readBytes)} read, ${bytes(writtenBytes)} written`
     : 'No client I/O';
 });
 
-/** After a failed refresh the page keeps its data; this shows the error and the data's age. */
-function warn(why, atMillis) {
-  const since = atMillis ? ` Showing data from ${new Date(atMillis).toLocaleTimeString()}.` : '';
+/** The latest error of each part of the page, with the time of the data that the part still shows. */
+const failures = new Map();
+let shownAt = 0;
+
+function warn() {
+  const { why, atMillis } = failures.get(refreshState) ?? [...failures.values()][0] ?? {};
+  const since = atMillis ? ` Showing data from ${moment(atMillis)}.` : '';
   const text = why ? `${why}.${since}` : '';
   if (stale.textContent !== text) stale.textContent = text;
   stale.hidden = !why;
 }
 
-let shownAt = 0;
+/** Returns the failure that the server reports with its older data, if any. */
+async function refreshState() {
+  const { atMillis, failure, cluster } = await fetchJson('state.json');
+  if (cluster) {
+    const { servers } = cluster.servers;
+    if (!failure && atMillis !== shownAt && cluster.status.serversAlive) record(cluster.top);
+    shownAt = atMillis;
+    drawGroup(cluster.status);
+    showProblems(cluster.explain);
+    drawEvents(cluster.events);
+    drawServers(servers);
+    showCapacity(servers);
+    showRates(cluster.top);
+    drawTraffic(cluster.top);
+    drawSummary(cluster.unhealthy, servers, cluster.explain.explanations.length);
+    document.querySelector('main').hidden = false;
+  } else {
+    summary.textContent = 'The cluster does not answer';
+  }
+  return failure ? { why: failure, atMillis } : undefined;
+}
 
-async function refresh() {
-  try {
-    const [state, volumes] = await Promise.all([fetchJson('state.json'), fetchJson('volumes.json')]);
-    if (state.cluster) {
-      shownAt = state.atMillis;
-      drawGroup(state.cluster.status);
-      drawTroubles(dated(state.cluster.explain));
-      drawEvents(state.cluster.events);
-      drawServers(state.cluster.servers.servers);
-      drawVolumes(volumes.volumes);
-      showRates(state.cluster.top);
-      drawTraffic(state.cluster.top);
-      drawSummary(volumes.volumes, state.cluster.servers.servers, state.cluster.explain.explanations.length);
-    } else {
-      summary.textContent = 'The cluster does not answer';
+/** Repeats `refresh` while the page is visible. Each part has its own loop, so none delays another. */
+async function poll(refresh, millis) {
+  let atMillis = 0;
+  while (!signedOut()) {
+    if (!document.hidden) {
+      try {
+        const reported = await refresh();
+        atMillis = reported ? reported.atMillis : Date.now();
+        if (reported) failures.set(refresh, reported);
+        else failures.delete(refresh);
+      } catch (failure) {
+        const what = failure.status ? 'The page cannot be refreshed' : 'The console does not answer';
+        failures.set(refresh, { why: `${what} (${failure.message})`, atMillis });
+      }
+      warn();
     }
-    warn(state.failure, state.atMillis);
-    await refreshDetail();
-  } catch (failure) {
-    warn(`The console does not answer (${failure.message})`, shownAt);
+    await new Promise((next) => setTimeout(next, millis));
   }
 }
 
-async function refreshDetail() {
-  const name = opened();
-  if (name) showDetail(name, await fetchJson(`volume/${encodeURIComponent(name)}`));
-}
+// The charts move on while a request hangs, and so show the gap.
+setInterval(() => document.hidden || charts.show(), EVERY_MILLIS);
 
-document.addEventListener('opened', () => refreshDetail().catch(() => {}));
-
-for (;;) {
-  if (!document.hidden) await refresh();
-  await new Promise((next) => setTimeout(next, EVERY_MILLIS));
-}
+poll(refreshState, EVERY_MILLIS);
+poll(refreshVolumes, EVERY_MILLIS);
+poll(refreshDetail, EVERY_MILLIS);
+poll(async () => showBackups(await fetchJson('backups.json')), SLOW_MILLIS);
+poll(async () => showSnapshots(await fetchJson('snapshots.json')), SLOW_MILLIS);

@@ -56,7 +56,7 @@ export function isFull(device) {
 }
 
 /** Draws the used share of the usable space, which excludes the device's own overhead. */
-function use(device) {
+export function use(device) {
   if (device.free === null || device.free === undefined) return element('span.quiet', {}, 'unknown');
   const usable = device.used + device.free;
   const part = device.free > 0 ? device.used / usable : 1;

@@ -1,30 +1,59 @@
-import { element, show } from './dom.js';
-import { HEALTH, bytes, count, past, sentence } from './words.js';
+/** The volume list. The server filters and sorts it, and sends one page at a time. */
+import { detailRow, labels, openVolume, opened } from './detail.js';
+import { element, show, whenChanged } from './dom.js';
+import { fetchJson, signedOut } from './session.js';
+import { HEALTH, bytes, count, latency, moment, past } from './words.js';
 
-/** The number of rows drawn at once. The filter and the 'Show more' button reveal the rest. */
-const STEP = 200;
+const TYPING_MILLIS = 250;
+/** A list that is older shows its time. Large clusters are read less often than once a second. */
+const OLD_MILLIS = 5000;
 
-const ORDER = Object.keys(HEALTH);
 const filter = document.getElementById('filter');
-const more = document.getElementById('more');
+const counted = document.getElementById('count');
+const previous = document.getElementById('previous');
+const next = document.getElementById('next');
 const rows = document.querySelector('#volumes tbody');
 
-let volumes = [];
+/** The cursors of the pages up to the current one. */
+let cursors = [''];
+let search = '';
+let typing;
+let page;
+/** When the page first saw this reading of the list, by its own clock. */
+let seenAt = 0;
 let rates = new Map();
-let shown = STEP;
-/** Details of the volume that is open. */
-let open = { name: named(), detail: undefined };
+/** The volume named in the URL fragment, as in #volume/db, until the first page has arrived. */
+let linked = /^#volume\/([\w.-]+)$/.exec(location.hash)?.[1];
 
-/** The volume named in the URL fragment, as in #volume/db. */
-function named() {
-  const [kind, name = ''] = location.hash.slice(1).split('/');
-  return kind === 'volume' ? decodeURIComponent(name) : '';
+function path() {
+  const text = new TextEncoder().encode(`${cursors.at(-1)}\n${search}`);
+  return `list/${btoa(String.fromCharCode(...text)).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '')}`;
 }
 
-/** Shows a new list of volumes, the least healthy first. */
-export function showVolumes(all) {
-  volumes = all.toSorted((a, b) => ORDER.indexOf(a.health) - ORDER.indexOf(b.health));
+/** Fetches and draws the current page. A late response for another page is ignored. */
+export async function refreshVolumes() {
+  const asked = path();
+  const answer = await fetchJson(asked);
+  if (asked !== path()) return;
+  if (answer.atMillis !== page?.atMillis) seenAt = Date.now();
+  page = answer;
+  rows.removeAttribute('aria-busy');
+  if (linked) {
+    openVolume(linked);
+    if (!page.volumes.some(({ name }) => name === linked)) {
+      filter.value = linked;
+      load([''], linked);
+    }
+    linked = undefined;
+  }
   draw();
+}
+
+function load(wantedCursors, wantedSearch) {
+  cursors = wantedCursors;
+  search = wantedSearch;
+  rows.setAttribute('aria-busy', 'true');
+  refreshVolumes().catch(() => {}); // the next poll reports the failure
 }
 
 /** Updates the I/O and resync figures in place, so that the rows do not move. */
@@ -47,46 +76,35 @@ function rateTexts(name) {
     rate.copyLeftBytes ? `, ${bytes(rate.copyLeftBytes)} to copy` : '',
     busy ? bytes(rate.readBytes) : '',
     busy ? bytes(rate.writtenBytes) : '',
-    busy ? `${rate.waitMillis.toFixed(1)} ms` : '',
+    busy ? latency(rate.waitMillis) : '',
   ];
 }
 
-/** The name of the volume that is open, or ''. */
-export function opened() {
-  return open.name;
-}
-
-/** Shows a volume's details. A late response for another volume is ignored. */
-export function showDetail(name, detail) {
-  if (name !== open.name) return;
-  open.detail = detail;
-  draw();
-}
+const drawRows = whenChanged((volumes, open) => {
+  show(rows, ...volumes.flatMap((volume) => (volume.name === open ? [row(volume, true), detailRow] : [row(volume, false)])));
+});
 
 function draw() {
-  const words = filter.value.toLowerCase().split(/\s+/).filter(Boolean);
-  const found = volumes.filter((volume) => words.every((word) => text(volume).includes(word)));
-  document.getElementById('count').textContent = words.length
-    ? `${found.length.toLocaleString('en')} of ${count(volumes.length, 'volume')}`
-    : count(volumes.length, 'volume');
-  show(rows, ...found.slice(0, shown).flatMap(row));
-  more.hidden = found.length <= shown;
-  more.textContent = `Show more (${(found.length - shown).toLocaleString('en')} hidden)`;
+  const { volumes, backups, total, matching, skipped } = page;
+  const number = (value) => value.toLocaleString('en');
+  show(counted,
+    matching < total ? `${number(matching)} of ` : '',
+    count(total, 'volume'),
+    Date.now() - seenAt > OLD_MILLIS ? `, as of ${moment(page.atMillis)}` : '');
+  drawRows(volumes.map((volume) => ({ ...volume, backup: backups[volume.id] && `${past(backups[volume.id])} ago` })), opened());
+  previous.parentElement.hidden = cursors.length === 1 && !page.next;
+  previous.disabled = cursors.length === 1;
+  next.disabled = !page.next;
+  show(document.getElementById('range'), volumes.length ? `${number(skipped + 1)} to ${number(skipped + volumes.length)}` : '');
 }
 
-function text(volume) {
-  return `${volume.name} ${HEALTH[volume.health]?.word} ${volume.health} ${volume.coordinator ?? ''}`.toLowerCase();
-}
-
-function row(volume) {
+function row(volume, isOpen) {
   const health = HEALTH[volume.health] ?? HEALTH.unknown;
-  const isOpen = volume.name === open.name;
-  const id = `volume-${volume.id}`;
-  const name = element('button.name', { id, type: 'button', 'aria-expanded': String(isOpen) }, volume.name);
+  const name = element('button.name', { id: `volume-${volume.id}`, type: 'button', 'aria-expanded': String(isOpen) }, volume.name);
   name.dataset.volume = volume.name;
   const [copying, read, written, wait] = rateTexts(volume.name);
-  const closed = element('tr', {},
-    element('th', { scope: 'row' }, name),
+  return element('tr', {},
+    element('th', { scope: 'row' }, name, element('span.labels', {}, ...(isOpen ? [] : labels(volume, 2)))),
     element('td', {}, copies(volume)),
     element('td', {},
       element(`span.${health.urgency}`, {}, health.word),
@@ -95,9 +113,9 @@ function row(volume) {
     element('td.number.wide.rate', {}, written),
     element('td.number.wide.rate', {}, wait),
     element('td.number', {}, bytes(volume.size)),
-    element('td.wide', {}, volume.coordinator ?? element('span.quiet', {}, 'idle')),
+    element('td.wide.short', {}, volume.backup ?? element('span.quiet', {}, 'none')),
+    element('td.wide.short', {}, volume.coordinator ?? element('span.quiet', {}, 'idle')),
   );
-  return isOpen ? [closed, element('tr.detail', {}, element('td', { colspan: 8 }, ...detail()))] : [closed];
 }
 
 /** Draws a block for each configured mirror, filled if the mirror is in sync and reachable. */
@@ -107,61 +125,30 @@ function copies({ mirrors, mirrorsReachable }) {
   return element('span.copies', {}, element('span', { 'aria-hidden': 'true' }, ...blocks), `${usable} of ${mirrors}`);
 }
 
-function detail() {
-  if (!open.detail) return [element('p.quiet', {}, 'Loading')];
-  const { volume, explanation } = open.detail;
-  const findings = explanation.findings.map((finding) => element('p', {}, `${sentence(finding.what)}. ${finding.doing} ${finding.todo}`));
-  const mirrors = volume.mirrors.slice(0, STEP).map((mirror) => element('tr', {},
-    element('th', { scope: 'row' }, mirror.server),
-    element('td', {}, String(volume.extents.findIndex((extent) => extent.id === mirror.extent) + 1)),
-    mirrorState(mirror),
-  ));
-  return [
-    ...findings,
-    element('p', {}, explanation.outlook),
-    element('p', {}, backups(volume)),
-    element('table', {},
-      element('thead', {}, element('tr', {}, ...['Mirror on', 'Extent', 'State'].map((title) => element('th', { scope: 'col' }, title)))),
-      element('tbody', {}, ...mirrors)),
-    element('p', {}, 'Attach at ', ...volume.uris.flatMap((uri, i) => [i ? ' or ' : '', element('code', {}, uri)])),
-    ...volume.nvme.slice(0, STEP).map(({ name, host, addresses }) => element('p', {},
-      `${name} is published to the NVMe host `, element('code', {}, host), ` at ${addresses.join(', ')}.`)),
-  ];
-}
-
-function backups({ lastBackup, backupSchedules }) {
-  const last = lastBackup
-    ? `Last good backup: ${past(Date.now() - 1000 * lastBackup.ageSeconds)} ago, in ${lastBackup.store}.`
-    : 'No backup is recorded.';
-  return [last, ...backupSchedules.map(({ period, store }) => `Scheduled every ${period} to ${store}.`)].join(' ');
-}
-
-function mirrorState(mirror) {
-  if (mirror.serverState !== 'alive') return element('td.degraded', {}, 'unreachable');
-  return mirror.inSync ? element('td.healthy', {}, 'in sync') : element('td.notice', {}, 'not in sync');
-}
-
 filter.addEventListener('input', () => {
-  shown = STEP;
-  draw();
+  clearTimeout(typing);
+  typing = setTimeout(() => load([''], filter.value), TYPING_MILLIS);
 });
 
-more.addEventListener('click', () => {
-  shown += STEP;
-  draw();
-});
+function turnTo(wanted) {
+  if (rows.hasAttribute('aria-busy')) return;
+  load(wanted, search);
+  filter.scrollIntoView();
+}
+
+previous.addEventListener('click', () => turnTo(cursors.slice(0, -1)));
+next.addEventListener('click', () => turnTo([...cursors, page.next]));
 
 rows.addEventListener('click', (event) => {
   const name = event.target.closest('button.name')?.dataset.volume;
   if (name === undefined) return;
-  open = { name: name === open.name ? '' : name, detail: undefined };
-  history.replaceState(null, '', open.name ? `#volume/${encodeURIComponent(open.name)}` : '#');
+  openVolume(name === opened() ? '' : name);
+  history.replaceState(null, '', opened() ? `#volume/${encodeURIComponent(opened())}` : '#');
   draw();
-  document.dispatchEvent(new Event('opened'));
 });
 
 document.addEventListener('keydown', (event) => {
-  if (event.key === '/' && document.activeElement !== filter && !event.ctrlKey && !event.metaKey) {
+  if (event.key === '/' && !signedOut() && document.activeElement !== filter && !event.ctrlKey && !event.metaKey) {
     event.preventDefault();
     filter.focus();
   }

@@ -12,6 +12,16 @@ export function bytes(count) {
   return `${size >= 10 || Number.isInteger(size) ? Math.round(size) : size.toFixed(1)} ${UNITS[unit]}`;
 }
 
+/** Formats a number with at most three digits, as in 12.3k. */
+export function short(number) {
+  const [divisor, suffix] = number >= 999_500 ? [1e6, 'M'] : number >= 1000 ? [1e3, 'k'] : [1, ''];
+  return `${Number((number / divisor).toPrecision(3))}${suffix}`;
+}
+
+export function latency(millis) {
+  return millis >= 1000 ? `${Number((millis / 1000).toPrecision(2))} s` : `${Number(millis.toPrecision(2))} ms`;
+}
+
 export function count(number, noun) {
   return `${number.toLocaleString('en')} ${noun}${number === 1 ? '' : 's'}`;
 }
@@ -34,7 +44,10 @@ export const URGENCY = {
 
 /** The time since `millis`, in a suitable unit. */
 export function past(millis) {
-  const seconds = Math.max(0, Math.round((Date.now() - millis) / 1000));
+  return duration(Math.max(0, Math.round((Date.now() - millis) / 1000)));
+}
+
+export function duration(seconds) {
   if (seconds < 120) return `${5 * Math.ceil(seconds / 5)} s`;
   if (seconds < 7200) return `${Math.floor(seconds / 60)} min`;
   return seconds < 172_800 ? `${Math.floor(seconds / 3600)} h` : `${Math.floor(seconds / 86_400)} days`;

@@ -4,22 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
-import io.ashlar.common.id.ClusterId;
-import io.ashlar.common.id.DeviceId;
-import io.ashlar.common.id.ServerId;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.model.ServerReport;
-import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.ops.console.ClusterWatch;
 import io.ashlar.ops.console.Console;
+import io.ashlar.ops.console.MemoryCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.UUID;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -42,7 +33,7 @@ class ConsoleIT {
     private static final int MANY = 10_000;
 
     private static final int DRAWN = 200;
-    private static final int MOST_LOADED = 200_000;
+    private static final int MOST_LOADED = 10_000;
 
     @Test
     @ExtendWith(OnSharedCluster.class)
@@ -60,7 +51,9 @@ class ConsoleIT {
             assertTrue(troubles.contains("Restart server-2."), troubles);
 
             // '/' focuses the filter, Tab moves to the volume's name, and Enter opens the volume.
-            browser.type("/db\t" + ENTER);
+            browser.type("/db");
+            awaitText(browser, "#volumes", "degraded");
+            browser.type("\t" + ENTER);
             awaitText(browser, ".detail", "unreachable");
             assertEquals(400, browser.value("document.documentElement.scrollWidth").asInt());
             browser.picture(PICTURES.resolve("narrow.png"));
@@ -114,7 +107,7 @@ class ConsoleIT {
             int loaded =
                     browser.value(
                                     "performance.getEntriesByType('resource').find((file) =>"
-                                            + " file.name.endsWith('volumes.json')).transferSize")
+                                            + " file.name.includes('/list/')).transferSize")
                             .asInt();
             assertTrue(loaded < MOST_LOADED, () -> loaded + " bytes");
 
@@ -123,6 +116,30 @@ class ConsoleIT {
                     browser.value("document.querySelector('#servers .use').innerText.trim()")
                             .asText());
 
+            awaitText(browser, "#capacity", "150 TiB");
+            awaitText(browser, "#snapshots", "volume-7@monday");
+            awaitText(browser, "#backups", "/<b>store</b>");
+            awaitText(browser, "#backups", "overdue");
+            for (String latest : List.of("Reads 1.5k/s", "Written 2 MiB/s", "Mean 0.25 ms")) {
+                awaitText(browser, "#rates", latest);
+            }
+            assertTrue(
+                    browser.value("document.querySelector('#rates .line').getAttribute('d')")
+                            .asText()
+                            .startsWith("M"));
+            // A missing value and a pause both interrupt a line.
+            assertEquals(
+                    "[[[0,1],[1000,2]],[[3000,0]],[[9000,4]]]",
+                    browser.value(
+                                    """
+                                    import('./chart.js').then(({ runs }) => runs(
+                                      [[0, 1], [1000, 2], [2000], [3000, 0], [9000, 4]]
+                                        .map(([at, reads]) => ({ at, rate: { reads } })), 'reads'))
+                                    """)
+                            .toString());
+
+            browser.value("document.querySelector('#next').click()");
+            awaitText(browser, "#range", "201 to 400");
             browser.type("/volume-99");
             awaitText(browser, "#count", "111 of 10,000 volumes");
             browser.picture(PICTURES.resolve("many.png"));
@@ -130,53 +147,19 @@ class ConsoleIT {
         }
     }
 
-    /** Returns an in-memory metadata group with many volumes, one of which has this name. */
-    private static MetadataClient group(String name) {
-        Catalog catalog = new Catalog(new ClusterId(new UUID(1, 2)));
-        for (int i = 1; i <= 3; i++) {
-            catalog.submit(
-                    new Command.RegisterServer(
-                            new ServerId("server-" + i),
-                            new UUID(3, i),
-                            i,
-                            "<img src=x onerror=alert(1)>" + i,
-                            new HostPort("127.0.0.1", 7000 + i),
-                            new HostPort("127.0.0.1", 8000 + i),
-                            List.of(
-                                    new Command.OfferedDevice(
-                                            new DeviceId(new UUID(4, i)),
-                                            "/<script>alert(1)</script>",
-                                            64L << 40))));
-            var space =
-                    new ServerReport.DeviceSpace(new DeviceId(new UUID(4, i)), 1L << 40, 49L << 40);
-            catalog.ask(
-                    new Query.Heartbeat(
-                            new ServerId("server-" + i),
-                            i,
-                            new ServerReport("1", List.of(), List.of(space))));
-        }
+    /** Returns a cluster with many volumes, one of which has this name. */
+    private static MemoryCluster group(String name) {
+        MemoryCluster cluster = new MemoryCluster();
         for (int i = 0; i < MANY; i++) {
-            catalog.submit(
-                    new Command.CreateVolume(
-                            new UUID(5, i),
-                            i == 0 ? name : "volume-" + i,
-                            1 << 20,
-                            0,
-                            new VolumePolicy(3, 1)));
+            cluster.create(i == 0 ? name : "volume-" + i, 3);
         }
-        return new MetadataClient() {
-            @Override
-            public Answer submit(Command command) {
-                throw new AssertionError("the console changes nothing: " + command);
-            }
-
-            @Override
-            public synchronized Answer ask(Query query) {
-                return catalog.ask(query);
-            }
-
-            @Override
-            public void close() {}
-        };
+        cluster.snapshot("volume-7", "monday", 1);
+        cluster.schedule("volume-7", "/<b>store</b>", 1);
+        cluster.report(
+                1,
+                List.of(
+                        new ServerReport.VolumeUse(
+                                "volume-7", 1500, 500, 6 << 20, 2 << 20, 250, 0, 0)));
+        return cluster;
     }
 }

@@ -1,0 +1,15 @@
+package io.ashlar.ops.console;
+
+import io.ashlar.ops.report.Json;
+
+/**
+ * A response that was computed from many table rows.
+ *
+ * @param rows the number of rows read, which determines how long the response is cached
+ */
+record Scanned(Content content, long rows) {
+
+    static Scanned json(Object value, long rows) {
+        return new Scanned(Content.json(Json.line(value)), rows);
+    }
+}

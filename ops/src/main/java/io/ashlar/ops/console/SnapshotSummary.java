@@ -1,0 +1,63 @@
+package io.ashlar.ops.console;
+
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.SnapshotPages;
+import io.ashlar.metadata.model.SnapshotKey;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.report.SnapshotsReport;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/**
+ * The newest snapshots, newest first.
+ *
+ * @param total the number of snapshots in the cluster, including those kept from deleted volumes
+ */
+record SnapshotSummary(List<SnapshotsReport.Snapshot> newest, long total) {
+
+    static final int SHOWN = 10;
+
+    /** Reads all snapshots, and holds no more than one answer of the group. */
+    static Scanned read(MetadataClient metadata) {
+        TreeSet<SnapshotRow> newest =
+                new TreeSet<>(
+                        Comparator.comparingLong(SnapshotRow::atMillis)
+                                .thenComparing(SnapshotRow::id)
+                                .reversed());
+        long total = 0;
+        Optional<SnapshotKey> after = Optional.empty();
+        boolean more = true;
+        while (more) {
+            Query query = new Query.ListSnapshots("", after, SnapshotPages.PAGE);
+            List<SnapshotRow> page =
+                    Answers.expect(metadata.ask(query), Answer.Snapshots.class).snapshots();
+            more = false;
+            for (SnapshotRow row : page) {
+                // A leader of an earlier version ignores the cursor.
+                if (after.isEmpty() || row.key().compareTo(after.get()) > 0) {
+                    after = Optional.of(row.key());
+                    more = page.size() == SnapshotPages.PAGE;
+                    total++;
+                    newest.add(row);
+                    if (newest.size() > SHOWN) {
+                        newest.pollLast();
+                    }
+                }
+            }
+        }
+        Map<VolumeId, String> names =
+                VolumeNames.of(metadata, newest.stream().map(SnapshotRow::volume).toList());
+        SnapshotsReport report = SnapshotsReport.of(names, List.copyOf(newest), Instant.now());
+        return Scanned.json(
+                new SnapshotSummary(report.snapshots(), total),
+                total + (long) VolumeNames.COST * names.size());
+    }
+}
