@@ -74,6 +74,24 @@ final class ConnectTest {
     }
 
     @Test
+    void listsItsCommandsAndWhichOfThemChangeBlocks() throws IOException {
+        ByteBuffer expected = HostPdus.buffer(4096);
+        for (int admin : new int[] {0x02, 0x06, 0x08, 0x09, 0x0a, 0x0c, 0x18}) {
+            expected.putInt(4 * admin, 1);
+        }
+        for (int unchanging : new int[] {0x00, 0x02}) {
+            expected.putInt(1024 + 4 * unchanging, 1);
+        }
+        for (int changing : new int[] {0x01, 0x08, 0x09}) {
+            expected.putInt(1024 + 4 * changing, 3);
+        }
+        try (RawHost host = new RawHost(server, volume, false)) {
+            assertEquals(0x06, host.identify(1).get(261), "the log page attributes");
+            assertEquals(expected, host.admin.call(log(0x05, 0, 4096)).data());
+        }
+    }
+
+    @Test
     void refusesForGoodOnlyWhatWillNotChange() throws IOException {
         assertEquals(0x4184, refusal(connect(0, 32, 0), connectData(nqn, "nqn.other", 0xffff)));
         assertEquals(

@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.nvme.protocol;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -43,6 +44,16 @@ public final class AdminCommands {
     private static final int GET_FEATURES = 0x0a;
     private static final int EVENT_REQUEST = 0x0c;
     private static final int KEEP_ALIVE = 0x18;
+
+    static final List<Integer> SUPPORTED =
+            List.of(
+                    GET_LOG_PAGE,
+                    IDENTIFY,
+                    ABORT,
+                    SET_FEATURES,
+                    GET_FEATURES,
+                    EVENT_REQUEST,
+                    KEEP_ALIVE);
 
     private static final int WRITE_CACHE = 0x06;
     private static final int NUMBER_OF_QUEUES = 0x07;

@@ -9,8 +9,13 @@ public final class ControllerLogs {
     private static final int HEALTH = 0x02;
     private static final int FIRMWARE = 0x03;
     private static final int CHANGED_NAMESPACES = 0x04;
+    private static final int EFFECTS = 0x05;
     private static final int ANA = 0x0c;
     private static final int GROUPS_ONLY = 1;
+
+    private static final int COMMAND_SUPPORTED = 1;
+    private static final int CHANGES_BLOCKS = 2;
+    private static final int OPCODES = 256;
 
     private final AsyncEvents events;
     private AnaState state = AnaState.INACCESSIBLE;
@@ -44,6 +49,7 @@ public final class ControllerLogs {
             case HEALTH -> Optional.of(new Fields(4).u8(3, 100).bytes()); // available spare, in %
             case FIRMWARE -> Optional.of(new Fields(16).u8(0, 1).padded(8, 8, "1").bytes());
             case CHANGED_NAMESPACES -> Optional.of(takeChangedNamespaces());
+            case EFFECTS -> Optional.of(effects());
             case ANA -> Optional.of(ana((request.specific() & GROUPS_ONLY) == 0));
             default -> Optional.empty();
         };
@@ -53,6 +59,19 @@ public final class ControllerLogs {
         int changed = namespaceChanged ? Capabilities.NAMESPACE_ID : 0;
         namespaceChanged = false;
         return new Fields(Integer.BYTES).u32(0, changed).bytes();
+    }
+
+    /** Returns an entry for every admin opcode, followed by one for every I/O opcode. */
+    private static byte[] effects() {
+        Fields page = new Fields(2 * OPCODES * Integer.BYTES);
+        for (int opcode : AdminCommands.SUPPORTED) {
+            page.u32(opcode * Integer.BYTES, COMMAND_SUPPORTED);
+        }
+        for (int opcode : IoCommands.SUPPORTED) {
+            int effects = IoCommands.CHANGES.contains(opcode) ? CHANGES_BLOCKS : 0;
+            page.u32((OPCODES + opcode) * Integer.BYTES, COMMAND_SUPPORTED | effects);
+        }
+        return page.bytes();
     }
 
     private byte[] ana(boolean withNamespace) {

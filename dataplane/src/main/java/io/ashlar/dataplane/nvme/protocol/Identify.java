@@ -90,6 +90,7 @@ public final class Identify {
                 .u16(128, 50) // CRDT1: 5 s
                 .u8(258, 3) // ACL
                 .u8(260, 0x03) // FRMW: one read-only slot
+                .u8(261, 0x06) // LPA: also the log of supported commands
                 .u8(342, 10) // ANATT, in seconds
                 .u8(343, 0x4f) // ANACAP: all states but "change"; the group id is fixed
                 .u32(344, 1) // ANAGRPMAX

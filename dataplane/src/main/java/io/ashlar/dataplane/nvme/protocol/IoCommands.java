@@ -12,6 +12,12 @@ public final class IoCommands {
     private static final int WRITE_ZEROES = 0x08;
     private static final int DATASET_MANAGEMENT = 0x09;
 
+    static final List<Integer> SUPPORTED =
+            List.of(FLUSH, WRITE, READ, WRITE_ZEROES, DATASET_MANAGEMENT);
+
+    /** The opcodes that may change the content of blocks. */
+    static final List<Integer> CHANGES = List.of(WRITE, WRITE_ZEROES, DATASET_MANAGEMENT);
+
     private static final int RANGE_BYTES = 16;
     private static final int MAX_RANGES = 256;
 
