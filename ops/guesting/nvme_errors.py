@@ -2,6 +2,7 @@
 
 import pathlib
 import subprocess
+import time
 
 from attached import scenario
 from cluster import Failed, run
@@ -9,12 +10,17 @@ from nvme_host import CLUSTER, LIMIT, Host, Publication, boot
 from stage import Stage
 
 DEVICE_MIB = 512
+# Timing.LOSS_GRACE. After this time a path confirms that the host has received its report.
+LOSS_GRACE_SECONDS = 60
+CONFIRMATION_SECONDS = 10  # the host has 3 s to answer
+WRITE_FAULT = "No data available"  # Linux turns it into ENODATA
 
 
 @scenario(*CLUSTER, "--device-bytes", DEVICE_MIB << 20, slow=True)
 def nvme_errors(stage: Stage) -> None:
-    """a snapshot is read-only, a loss of unflushed writes fails one flush, a full cluster gives
-    ENOSPC, and a host loses its access when the volume is unpublished"""
+    """a snapshot is read-only, a loss of unflushed writes fails one flush on each path for a
+    minute, a full cluster gives ENOSPC, and a host loses its access when the volume is unpublished
+    """
     with boot(stage) as host:
         volume = host.create(stage.volume, 256, "--block-size", "4096")
         host.connect_all(volume)
@@ -23,8 +29,8 @@ def nvme_errors(stage: Stage) -> None:
         host.do(f"write_block {disk} 0 A")
         protects_a_snapshot(host, volume, disk)
         stage.say("a snapshot has its old data, three optimized paths, and refuses writes")
-        reports_lost_writes(stage, host, volume, disk)
-        stage.say("after a loss of unflushed writes one flush fails; flushed data is intact")
+        lose_unflushed_writes(stage, host, volume, disk)
+        reports_the_loss(stage, host, volume, disk)
         reports_a_full_cluster(stage, host, disk)
         stage.say("a full cluster gives ENOSPC; writes succeed again once there is space")
         host.unpublish(volume.name)
@@ -51,7 +57,7 @@ def protects_a_snapshot(host: Host, volume: Publication, disk: str) -> None:
     host.disconnect(snapshot)
 
 
-def reports_lost_writes(stage: Stage, host: Host, volume: Publication, disk: str) -> None:
+def lose_unflushed_writes(stage: Stage, host: Host, volume: Publication, disk: str) -> None:
     """A server treats a replaced log file like a reboot: unflushed writes may be missing."""
     cluster = stage.cluster
     host.do(f"dd if=/dev/urandom of={disk} bs=4096 seek=1 count=1 oflag=direct conv=notrunc")
@@ -64,15 +70,38 @@ def reports_lost_writes(stage: Stage, host: Host, volume: Publication, disk: str
     cluster.restart(*cluster.servers)
     host.await_paths(volume, 3)
     host.expect_block(disk, 0, "B")
-    flush = f"dd if=/dev/null of={disk} conv=notrunc,fsync"
-    host.refused(flush, "No data available")  # Linux turns Write Fault into ENODATA
-    host.do(flush)
-    # The host has been told, so another path must not tell it again.
     cluster.await_in_sync(volume.name)
-    other = next(server for server in cluster.servers if server != host.holder(volume))
-    cluster.ashlar("volume", "handover", volume.name, "--to", other)
-    host.await_paths(volume, 3, host.address(volume, other))
+
+
+def reports_the_loss(stage: Stage, host: Host, volume: Publication, disk: str) -> None:
+    """Each path reports it once, until the host is known to have received a report."""
+    def use_path_to(server: str) -> None:
+        if host.holder(volume) != server:
+            stage.cluster.ashlar("volume", "handover", volume.name, "--to", server)
+        host.await_paths(volume, 3, host.address(volume, server))
+
+    flush = f"dd if=/dev/null of={disk} conv=notrunc,fsync"
+    first, second, third = stage.cluster.servers
+    use_path_to(first)
+    before_report = time.monotonic()
+    host.refused(flush, WRITE_FAULT)
+    after_report = time.monotonic()
     host.do(flush)
+    stage.say("after a loss of unflushed writes one flush fails; flushed data is intact")
+
+    use_path_to(second)
+    if time.monotonic() > before_report + LOSS_GRACE_SECONDS - CONFIRMATION_SECONDS:
+        raise Failed("this machine is too slow to change paths within the grace period")
+    host.refused(flush, WRITE_FAULT)
+    host.do(flush)
+    stage.say("within the grace period, one flush fails on a second path")
+
+    # Nothing outside the servers shows that the grace period has ended.
+    confirmed = after_report + LOSS_GRACE_SECONDS + CONFIRMATION_SECONDS
+    time.sleep(max(0, confirmed - time.monotonic()))
+    use_path_to(third)
+    host.do(flush)
+    stage.say("after the grace period, no flush fails on a third path")
 
 
 def reports_a_full_cluster(stage: Stage, host: Host, disk: str) -> None:
