@@ -7,16 +7,17 @@ import subprocess
 import time
 
 import parts
-from cluster import Failed
+from cluster import Failed, until
 
 BOOT_SECONDS = 240
 
 
 class Guest:
-    """One guest, until closed. Its kernel's messages are in a file."""
+    """One guest, until closed. Its kernel's messages are in a file. With `incoming` it does not boot,
+    but waits for a live migration on that Unix socket."""
 
     def __init__(self, directory, *, memory=256, processors=1, extra=(), devices=(),
-                 linux=parts.KEPT, modules=()):
+                 linux=parts.KEPT, modules=(), incoming=None):
         self.kernel_log = directory / "kernel.log"
         self.transcript = open(directory / "guest.log", "w", encoding="utf-8")
         archive = parts.initial_file_system(directory, extra, linux, modules)
@@ -25,14 +26,18 @@ class Guest:
                  "-m", memory, "-smp", processors, "-nodefaults", "-no-user-config", "-no-reboot",
                  "-display", "none", "-kernel", parts.kernel(linux), "-initrd", archive,
                  "-append", "console=ttyS0 quiet loglevel=6 panic=-1",
-                 "-serial", f"file:{self.kernel_log}", "-serial", "stdio", *devices]
+                 "-serial", f"file:{self.kernel_log}", "-serial", "stdio", *devices,
+                 *(("-incoming", f"unix:{incoming}") if incoming else ())]
         self.pending = b""
         self.aside = []
         self.began = time.monotonic()
         self.process = subprocess.Popen(list(map(str, words)), stdin=subprocess.PIPE,
                                         stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         try:
-            self.greeting = self.done("booting", BOOT_SECONDS)[-1]
+            if incoming:
+                until("qemu waits for the migration", incoming.exists, BOOT_SECONDS)
+            else:
+                self.greeting = self.done("booting", BOOT_SECONDS)[-1]
         except Failed:
             self.close()
             raise
