@@ -1,6 +1,7 @@
 """The NVMe scenarios in which other projects' tools judge the target: tshark and blktests."""
 
 import collections
+import dataclasses
 import os
 import pathlib
 import shutil
@@ -20,6 +21,9 @@ GOOD_DIGEST = "1"
 # The other tests need Linux's own target, a PCI device, or a feature that Ashlar lacks.
 BLKTESTS = "003 004 005 006 008 010 012 014 018 019 021 022 023 025 026 027 028 029 040 047"
 BLKTEST_LIMIT = 1800
+# blktests requires the module of Linux's own target, even if it does not use it.
+BLKTEST_PROGRAMS = dataclasses.replace(nvme_parts.EXTENDED,
+                                       modules=(*nvme_parts.EXTENDED.modules, "nvmet_tcp"))
 
 
 @scenario(*CLUSTER, slow=True)
@@ -72,20 +76,21 @@ def check_capture(capture: pathlib.Path, ports: list[int]) -> str:
 def nvme_blktests(stage: Stage) -> None:
     """the tests of blktests that apply to a remote target; $BLKTESTS is a copy of its sources"""
     config = next((nvme_parts.kernel(stage.kernel) / "boot").glob("config-*"))
-    with boot(stage, nvme_parts.EXTENDED, files=[
+    with boot(stage, BLKTEST_PROGRAMS, files=[
             (pathlib.Path(os.environ["BLKTESTS"]), "/copied/blktests"),
             (parts.HERE / "blktests-target", "/copied/blktests-target"),
             (config, f"/copied/boot/{config.name}")]) as host:
-        volume = host.create(stage.volume, 1024)
+        volume = host.create(stage.volume, 350)
         address = volume.addresses[0]
         host.do("cp -a /copied/* /debian && prepare_chroot")
         host.do(f"export ASHLAR_HOST_NQN={HOST_NQN} ASHLAR_HOST_ID={HOST_ID}"
                 f" ASHLAR_ADDRESS={address.host} ASHLAR_PORT={address.port}"
                 f" ASHLAR_UUID={volume.uuid} ASHLAR_SUBSYSTEM={volume.subsystem}"
-                " NVME_TARGET_CONTROL=/blktests-target NVMET_TRTYPES=tcp NVME_IMG_SIZE=350M")
+                " NVME_TARGET_CONTROL=/blktests-target NVMET_TRTYPES=tcp")
         failed = []
         for number in os.environ.get("BLKTESTS_ONLY", BLKTESTS).split():
-            check = f"cd /blktests && ./check nvme/{number}"
+            size = "350M" if number == "012" else "64M"  # 012 needs that much for XFS
+            check = f"cd /blktests && NVME_IMG_SIZE={size} ./check nvme/{number}"
             printed = host.do(f"chroot /debian /usr/bin/bash -c '{check}' </dev/null 2>&1 | cat",
                               BLKTEST_LIMIT)
             passed = "[passed]" in printed and "[failed]" not in printed

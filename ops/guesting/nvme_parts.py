@@ -61,8 +61,9 @@ BASIC = Programs("basic", ("nvme-cli", "e2fsprogs"))
 # The packages after xfsprogs are for blktests.
 EXTENDED = Programs(
     "extended",
-    (*BASIC.packages, "fio", "xfsprogs", "bash", "coreutils", "diffutils", "findutils", "gawk",
-     "grep", "gzip", "jq", "kmod", "libc-bin", "mount", "sed", "udev", "util-linux"),
+    (*BASIC.packages, "fio", "xfsprogs", "bash", "bsdextrautils", "coreutils", "diffutils",
+     "findutils", "gawk", "grep", "gzip", "jq", "kmod", "libc-bin", "mount", "sed", "udev",
+     "util-linux"),
     modules=("xfs",))
 
 
