@@ -78,22 +78,24 @@ def master_key(directory: pathlib.Path) -> str:
 
 
 class Cluster:
-    """Three metadata peers and some servers, until closed."""
+    """Three metadata peers and some servers, until closed. They start from the ops directory
+    `first_build`, and restart from this one."""
 
-    def __init__(self, directory, *options, encrypted=False):
-        self.directory = directory
+    def __init__(self, directory, *options, encrypted=False, first_build=OPS):
+        self.directory, self.first_build = directory, first_build
         self.key = [master_key(directory.parent)] if encrypted else []
         try:
-            self.control("start", *options, *(f"--server-option={option}" for option in self.key))
+            self.control("start", *options, *(f"--server-option={option}" for option in self.key),
+                         build=first_build)
             self.look()
         except BaseException:
             with contextlib.suppress(Failed):  # there may be no cluster
                 self.control("stop")
             raise
 
-    def control(self, command: str, *options: object) -> None:
+    def control(self, command: str, *options: object, build: pathlib.Path = OPS) -> None:
         with signals_deferred():
-            run(OPS / "local-cluster", command, "--dir", self.directory, *options, own_session=True)
+            run(build / "local-cluster", command, "--dir", self.directory, *options, own_session=True)
 
     def look(self):
         self.env = json.loads(run(OPS / "local-cluster", "env", "--dir", self.directory))

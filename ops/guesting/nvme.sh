@@ -71,10 +71,38 @@ no_errors() {
   ! dmesg | grep -E 'I/O error| error, dev |EXT4-fs error|Remounting|XFS .*(rror|orrupt|hut)|digest error'
 }
 
+# Starts fio in the background. It ignores SIGPIPE, which Linux's driver raises in the submitting
+# thread if a path's connection is reset while that thread sends a command.
+start_fio() {
+  rm -f /tmp/stop
+  (
+    trap '' PIPE
+    exec fio --output-format=json --output=/tmp/fio.json --trigger-file=/tmp/stop "$@"
+  ) >/tmp/fio.log 2>&1 </dev/null &
+  fio=$!
+}
+
+# Ends fio, and prints its messages and its exit status, which must be 0.
+stop_fio() {
+  local status
+  touch /tmp/stop
+  wait "$fio"
+  status=$?
+  cat /tmp/fio.log
+  echo "fio exited with status $status"
+  [ $status = 0 ]
+}
+
+# Fails if fio has exited or has reported an error.
+fio_runs() {
+  kill -0 "$fio" && [ ! -s /tmp/fio.log ] && return
+  stop_fio
+  return 1
+}
+
 # Makes /debian a complete root file system.
 prepare_chroot() {
   mkdir -p /debian/proc /debian/sys /debian/dev /debian/tmp /debian/run /debian/etc/nvme &&
-    ln -s usr/bin usr/sbin usr/lib usr/lib64 /debian/ &&
     ln -s gawk /debian/usr/bin/awk &&
     ln -s bash /debian/usr/bin/sh &&
     ln -s /proc/self/fd /dev/fd &&
@@ -82,5 +110,6 @@ prepare_chroot() {
     cp /etc/nvme/* /debian/etc/nvme/ &&
     mount -t proc proc /debian/proc &&
     mount -t sysfs sysfs /debian/sys &&
+    mount -t configfs configfs /debian/sys/kernel/config &&
     mount -t devtmpfs devtmpfs /debian/dev
 }

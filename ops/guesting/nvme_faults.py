@@ -5,35 +5,56 @@ from collections.abc import Callable, Iterator
 
 import nvme_parts
 from attached import scenario
-from nvme_host import CLUSTER, Host, boot
+from cluster import OPS, until
+from nvme_host import CLUSTER, LIMIT, Host, boot
 from nvme_load import Load, Target
 from stage import Stage
 
-FAULTS = ("kill", "freeze", "cut", "restart")
+FAULTS = ("restart", "kill", "freeze", "cut")
 ON_ANOTHER_SERVER = "raw"
 
 
 @scenario(*CLUSTER, slow=True)
 def nvme_faults(stage: Stage) -> None:
-    """fio verifies its data on ext4, XFS and a raw disk with 4096-byte blocks, while each server in
-    turn is killed, frozen and cut off, and during a rolling restart"""
+    """fio verifies its data on ext4, XFS and a raw disk with 4096-byte blocks, during a rolling
+    restart or upgrade, and while each server in turn is killed, frozen and cut off"""
     cluster = stage.cluster
     faults = (("kill", stage.kill, cluster.restart),
               ("freeze", cluster.freeze, cluster.thaw),
               ("cut", cluster.cut, cluster.mend_links))
     with boot(stage, nvme_parts.EXTENDED) as host, mounted(stage, host) as targets:
+        stage.say(f"undisturbed: the longest request takes {longest(Load(host, targets)):.1f} s")
+        if "restart" in stage.faults:  # first, because every repair starts this build
+            replace_processes(stage, host, targets)
         for name, strike, repair in (fault for fault in faults if fault[0] in stage.faults):
             for server in cluster.servers:
                 pauses = survive(stage, host, targets, server, strike, repair)
                 elsewhere = pauses.pop(f"{stage.volume}-{ON_ANOTHER_SERVER}")
                 stage.say(f"{name} {server}: the longest pause is {max(pauses.values()):.1f} s"
                           f" where it holds the lease, and {elsewhere:.1f} s where it does not")
-        if "restart" in stage.faults:
-            load = Load(host, targets)
-            for process in list(cluster.env["pids"]):
-                cluster.restart(process)
-                await_recovery(host, targets, load)
-            stage.say(f"rolling restart: the longest pause is {max(load.stop().values()):.1f} s")
+
+
+def longest(load: Load) -> float:
+    return max(load.stop().values())
+
+
+def replace_processes(stage: Stage, host: Host, targets: list[Target]) -> None:
+    """Follows the procedure of docs/upgrade.md."""
+    cluster = stage.cluster
+    what = "rolling restart" if cluster.first_build == OPS else "rolling upgrade"
+    load = Load(host, targets)
+    for peer in sorted(cluster.env["pids"].keys() - cluster.servers):
+        cluster.restart(peer)
+        until("the metadata group has a leader", cluster.leader, LIMIT)
+        load.await_progress()
+    stage.say(f"{what} of the metadata peers: the longest pause is {longest(load):.1f} s")
+    load = Load(host, targets)
+    for server in cluster.servers:
+        cluster.ashlar("server", "maintenance", "enter", server)
+        cluster.restart(server)
+        cluster.ashlar("server", "maintenance", "exit", server)
+        await_recovery(host, targets, load)
+    stage.say(f"{what} of the servers: the longest pause is {longest(load):.1f} s")
 
 
 @contextlib.contextmanager
@@ -61,7 +82,7 @@ def survive(stage: Stage, host: Host, targets: list[Target], server: str,
         volume = target.volume
         holder = (servers[servers.index(server) - 1] if volume.name.endswith(ON_ANOTHER_SERVER)
                   else server)
-        if host.holder(volume) != holder:
+        if host.await_paths(volume, 3).address != host.address(volume, holder):
             stage.cluster.ashlar("volume", "handover", volume.name, "--to", holder)
         host.await_paths(volume, 3, host.address(volume, holder))
     load = Load(host, targets)

@@ -5,19 +5,21 @@ import json
 from collections.abc import Sequence
 
 from cluster import Failed, until
-from nvme_host import LIMIT, POLL_SECONDS, Host, Publication
+from nvme_host import LIMIT, Host, Publication
 
 # Loops, not a run time: only then does fio compare the sequence numbers in its blocks, which
-# reveal an old version of a block. The low priority keeps the guest's shell responsive.
+# reveal an old version of a block.
+# Do not change fio's priority. A higher one starves the guest's other threads. A lower one stalls
+# fio: if it is preempted while it sends a command, the NVMe driver's worker spins at nice -20.
 COMMON = ("--ioengine=libaio --direct=1 --rw=randwrite --loops=1000000 --randrepeat=0"
-          " --verify=crc32c --verify_backlog=16 --verify_fatal=1 --verify_state_save=0 --thread"
-          "")
+          " --verify=crc32c --verify_backlog=16 --verify_fatal=1 --verify_state_save=0 --thread")
 # The small writes carry their data in the command, and the large ones wait for an R2T. The rates
 # leave processor time for the guest's kernel and for the servers.
-JOBS = ("--bs=4k --iodepth=4 --size=256k --fsync=16 --rate_iops=10",
-        "--bs=64k --iodepth=2 --size=512k --offset=256k --rate_iops=2")
+JOBS = ("--bs=4k --iodepth=4 --size=256k --fsync=16 --rate_iops=5",
+        "--bs=64k --iodepth=2 --size=512k --offset=256k --rate_iops=1")
 # More than can be in flight.
-PROGRESS_WRITES = 30
+PROGRESS_WRITES = 15
+PROGRESS_POLL_SECONDS = 2
 
 
 @dataclasses.dataclass(frozen=True)
@@ -36,8 +38,7 @@ class Load:
         self._host, self._targets = host, targets
         jobs = " ".join(f"--name={target.volume.name} --filename={target.file} {job}"
                         for target in targets for job in JOBS)
-        host.do("rm -f /tmp/stop; fio --output-format=json --output=/tmp/fio.json"
-                f" --trigger-file=/tmp/stop {COMMON} {jobs} >/tmp/fio.log 2>&1 </dev/null & fio=$!")
+        host.do(f"start_fio {COMMON} {jobs}")
         self.await_progress()
 
     def await_progress(self) -> None:
@@ -45,11 +46,11 @@ class Load:
         goal = [count + PROGRESS_WRITES for count in self._writes()]
         until("fio continues to write",
               lambda: all(count >= wanted for count, wanted in zip(self._writes(), goal)),
-              LIMIT, 3)
+              LIMIT, PROGRESS_POLL_SECONDS)
 
     def stop(self) -> dict[str, float]:
         """Returns the longest time that a request took for each volume, in seconds."""
-        self._host.do("touch /tmp/stop; wait $fio; status=$?; cat /tmp/fio.log; [ $status = 0 ]")
+        self._host.do("stop_fio")
         report = self._host.do("tr -d ' \\n' </tmp/fio.json; echo")
         longest: dict[str, float] = {}
         for job in json.loads(report[report.index("{"):])["jobs"]:
@@ -63,5 +64,5 @@ class Load:
     def _writes(self) -> list[int]:
         counts = "; ".join(f"writes_to {target.disk.removeprefix('/dev/')}"
                            for target in self._targets)
-        printed = self._host.do(f"{counts}; kill -0 $fio || {{ wait $fio; echo status $?; cat /tmp/fio.log; head -30 /tmp/fio.json; grep -w error /tmp/fio.json; false; }}")
+        printed = self._host.do(f"{counts}; fio_runs")
         return list(map(int, printed.split()))
