@@ -71,9 +71,21 @@ no_errors() {
   ! dmesg | grep -E 'I/O error| error, dev |EXT4-fs error|Remounting|XFS .*(rror|orrupt|hut)|digest error'
 }
 
+# Gives the kernel's high-priority workers the normal priority. Linux's driver sends a command in
+# the submitting thread. If that thread is preempted, the driver's worker spins until it runs again.
+# At nice -20 on one emulated processor, this stalls all I/O for many seconds.
+renice_workers() {
+  local process name
+  for process in /proc/[0-9]*; do
+    read -r name <"$process/comm" || continue
+    case $name in kworker/0:*H*) renice 0 -p "${process#/proc/}" ;; esac
+  done 2>/dev/null
+}
+
 # Starts fio in the background. It ignores SIGPIPE, which Linux's driver raises in the submitting
 # thread if a path's connection is reset while that thread sends a command.
 start_fio() {
+  renice_workers
   rm -f /tmp/stop
   (
     trap '' PIPE

@@ -9,8 +9,6 @@ from nvme_host import LIMIT, Host, Publication
 
 # Loops, not a run time: only then does fio compare the sequence numbers in its blocks, which
 # reveal an old version of a block.
-# Do not change fio's priority. A higher one starves the guest's other threads. A lower one stalls
-# fio: if it is preempted while it sends a command, the NVMe driver's worker spins at nice -20.
 COMMON = ("--ioengine=libaio --direct=1 --rw=randwrite --loops=1000000 --randrepeat=0"
           " --verify=crc32c --verify_backlog=16 --verify_fatal=1 --verify_state_save=0 --thread")
 # The small writes carry their data in the command, and the large ones wait for an R2T. The rates
