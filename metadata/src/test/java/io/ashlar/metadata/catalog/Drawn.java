@@ -13,6 +13,11 @@ import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.Lease;
+import io.ashlar.metadata.model.OperationAttempt;
+import io.ashlar.metadata.model.OperationRow;
+import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.RequestKey;
+import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotGroup;
@@ -74,14 +79,71 @@ public final class Drawn {
 
     /** Generates and plans one command. */
     public Optional<Event> plan() {
+        return plan(command(), 0);
+    }
+
+    /** Like {@link #plan()}, but also renames and labels volumes, and uses API tokens. */
+    public Optional<Event> planWithTokens(long nowMillis) {
+        Command command = upTo(3) == 0 ? apiCommand() : command();
+        Optional<RequestKey> key =
+                upTo(4) == 0
+                        ? Optional.empty()
+                        : Optional.of(new RequestKey(new UUID(3, upTo(300)), upTo(9) / 8));
+        return plan(
+                one(tables.tokens().rows())
+                        .filter(_ -> upTo(2) == 0)
+                        .<Command>map(token ->
+                                new Command.OnBehalf(token.id(), key, Optional.empty(), command))
+                        .orElse(command),
+                nowMillis);
+    }
+
+    private Command apiCommand() {
+        String name = "v" + upTo(NAMES);
+        String token = "t" + upTo(4);
+        UUID operation = new UUID(4, upTo(12));
+        return switch (upTo(16)) {
+            case 0, 1 ->
+                    ApiCluster.newToken(
+                            token,
+                            Role.VOLUMES,
+                            List.of("", "v", name).get(upTo(3)),
+                            new Quota(upTo(3) * GIB, upTo(NAMES)));
+            case 2 -> new Command.RevokeToken("t" + upTo(16));
+            case 3, 4, 5, 6 -> new Command.RenameVolume(name, "v" + upTo(2 * NAMES), upTo(2) == 0);
+            case 7, 8 ->
+                    new Command.SetLabels(
+                            name, Map.of("k" + upTo(3), token), Set.of("k" + upTo(4)));
+            case 9 ->
+                    new Command.StartOperation(operation, 1, "revert", name, new UUID(5, upTo(2)));
+            case 10 ->
+                    new Command.UpdateOperation(
+                            new OperationAttempt(operation, 1 + upTo(2)),
+                            List.of(OperationRow.State.values()).get(upTo(3)),
+                            0,
+                            "",
+                            Optional.empty());
+            case 11, 12 -> deleted("v" + upTo(2 * NAMES));
+            default ->
+                    new Command.CreateVolume(
+                            new UUID(1, upTo(REQUESTS)),
+                            name,
+                            512L * (1 + upTo(1 << 20)),
+                            0,
+                            new VolumePolicy(1, 1));
+        };
+    }
+
+    private Optional<Event> plan(Command command, long nowMillis) {
         GroupState group =
                 new GroupState(
                         List.of(),
                         "",
                         0,
                         Duration.ZERO,
-                        new Observed(Cluster.able(tables), Set.of(), Map.of()));
-        return switch (Planner.plan(tables, group, command())) {
+                        new Observed(
+                                Cluster.able(tables), Set.of(), Map.of(), Map.of(), nowMillis));
+        return switch (Planner.plan(tables, group, command)) {
             case Plan.Proposed(Event event) -> Optional.of(event);
             case Plan.Answered _ -> Optional.empty();
         };
