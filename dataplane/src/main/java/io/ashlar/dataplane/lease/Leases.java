@@ -10,6 +10,7 @@ import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
@@ -65,7 +66,7 @@ public final class Leases {
     /** Returns the host of a volume, and updates its name from these rows. */
     public VolumeHost host(VolumeView view) {
         VolumeHost host = host(view.volume().id());
-        host.named(view.volume().name());
+        host.named(view.volume());
         return host;
     }
 
@@ -102,6 +103,14 @@ public final class Leases {
     public boolean reaches(VolumeId volume) {
         VolumeHost host = hosts.get(volume);
         return (host != null && host.serving()) || forwarder().reaches(volume);
+    }
+
+    /**
+     * Returns an earlier row of an attached volume with the newest names that this server knows.
+     */
+    public VolumeRow withNewestNames(VolumeRow row) {
+        VolumeHost host = hosts.get(row.id());
+        return host == null ? row : host.withNewestNames(row);
     }
 
     /** Returns a volume's publications, if this server coordinates it. */

@@ -9,6 +9,7 @@ import io.ashlar.dataplane.forward.Route;
 import io.ashlar.dataplane.forward.UnflushedWrites;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,6 +42,9 @@ public final class VolumeHost {
 
     /** The name for messages; the id until the volume's rows have been read. */
     private String name;
+
+    /** The volume's former names in the newest rows that were read. */
+    private List<String> formerNames = List.of();
 
     /** Whether the lease is wanted only to maintain mirrors, not for clients. */
     private boolean maintenanceOnly;
@@ -93,8 +97,14 @@ public final class VolumeHost {
         return name;
     }
 
-    void named(String now) {
-        name = now;
+    void named(VolumeRow row) {
+        name = row.name();
+        formerNames = row.formerNames();
+    }
+
+    /** Returns an earlier row of the volume with the names that were read last. */
+    VolumeRow withNewestNames(VolumeRow row) {
+        return row.withNames(name, formerNames);
     }
 
     Optional<ServedEpoch> epoch() {
@@ -207,7 +217,7 @@ public final class VolumeHost {
         receivedHandover =
                 !waiting.isEmpty()
                         && waiting.stream().noneMatch(waiter -> context.isSelf(waiter.through()));
-        name = view.volume().name();
+        named(view.volume());
         deleted = view.volume().deleted();
         BlockCipher cipher;
         try {

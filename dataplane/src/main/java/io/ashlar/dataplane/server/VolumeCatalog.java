@@ -6,6 +6,7 @@ import io.ashlar.common.id.PublishedName;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.dataplane.shard.EarlierSnapshots;
 import io.ashlar.dataplane.shard.Placements;
+import io.ashlar.dataplane.shard.Shard;
 import io.ashlar.dataplane.volume.Admission;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.ExportInfo;
@@ -29,16 +30,19 @@ import java.util.function.Consumer;
 /**
  * Resolves export names and attaches volumes for the NBD front end. If this server already
  * coordinates a volume, or already forwards its I/O to the lease holder, the volume can be attached
- * even while the metadata group is unavailable (protocol.md, guarantee P9). Thread-safe.
+ * even while the metadata group is unavailable (protocol.md, guarantee P9). A renamed volume is
+ * also found by its former names. Thread-safe.
  */
 final class VolumeCatalog implements VolumeDirectory {
 
     private final MetadataClient client;
+    private final Placements placements;
     private final VolumeLookup<String> lookup;
     private final VolumeOpener opener;
 
     VolumeCatalog(MetadataClient client, Placements placements, VolumeOpener opener) {
         this.client = client;
+        this.placements = placements;
         this.lookup = new VolumeLookup<>(client::ask, placements);
         this.opener = opener;
     }
@@ -101,7 +105,7 @@ final class VolumeCatalog implements VolumeDirectory {
     private void snapshot(
             SnapshotName name, Reply<?> reply, BiConsumer<VolumeView, SnapshotRow> use) {
         view(
-                new Query.ShowVolume(name.volume(), /* retained= */ true),
+                new Query.ShowVolume(name.volume(), /* retained= */ true, /* former= */ true),
                 0,
                 reply,
                 view ->
@@ -182,7 +186,7 @@ final class VolumeCatalog implements VolumeDirectory {
      */
     private void admitted(String name, Reply<?> reply, Consumer<VolumeView> use) {
         view(
-                new Query.ShowVolume(volume(name)),
+                new Query.ShowVolume(volume(name), /* retained= */ false, /* former= */ true),
                 publication(name),
                 reply,
                 view -> {
@@ -214,16 +218,35 @@ final class VolumeCatalog implements VolumeDirectory {
     private void view(
             Query.ShowVolume query, long publication, Reply<?> reply, Consumer<VolumeView> use) {
         Consumer<VolumeLookup.Found> pass =
-                found ->
-                        use.accept(
-                                found.current() || publication != 0
-                                        ? found.view()
-                                        : VolumeLookup.with(found.view(), Publications.NONE));
+                found -> {
+                    if (!found.view().volume().answersTo(query.name())) {
+                        reply.failed(ErrorCode.UNAVAILABLE, renamed(query.name()));
+                    } else if (found.current() || publication != 0) {
+                        use.accept(found.view());
+                    } else {
+                        use.accept(VolumeLookup.with(found.view(), Publications.NONE));
+                    }
+                };
         lookup.find(query.name(), query, Reply.then(pass, reply));
     }
 
     private void attach(String name, VolumeView view, Reply<AttachedVolume> reply) {
-        lookup.remember(view.volume().name(), view);
-        opener.attach(view, publication(name), reply);
+        lookup.remember(volume(name), view);
+        Shard shard = placements.of(view.volume().id());
+        // The volume may have lost its name between the lookup and the grant of its lease.
+        Consumer<AttachedVolume> check =
+                attached -> {
+                    if (shard.withNewestNames(view.volume()).answersTo(volume(name))) {
+                        reply.done(attached);
+                    } else {
+                        attached.detach();
+                        reply.failed(ErrorCode.UNAVAILABLE, renamed(volume(name)));
+                    }
+                };
+        opener.attach(view, publication(name), Reply.then(check, reply));
+    }
+
+    private static String renamed(String name) {
+        return "the volume that this server knew as '%s' was renamed".formatted(name);
     }
 }

@@ -8,6 +8,7 @@ import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.time.Duration;
 import java.util.Map;
@@ -34,7 +35,7 @@ final class VolumeLookup<K> {
      * The result of a lookup.
      *
      * @param current whether the metadata group has just answered. If not, the view is cached, and
-     *     has the newest list of publications that this server knows
+     *     has the newest publications and names that this server knows
      */
     record Found(VolumeView view, boolean current) {}
 
@@ -74,7 +75,7 @@ final class VolumeLookup<K> {
         Shard shard = placements.of(before.volume().id());
         shard.execute(() -> {
             if (shard.reaches(before.volume().id())) {
-                findUnlessReplaced(key, query, withNewestPublications(before, shard), reply);
+                findUnlessReplaced(key, query, updated(before, shard), reply);
             } else {
                 askForView(key, query, reply);
             }
@@ -101,20 +102,24 @@ final class VolumeLookup<K> {
                         });
     }
 
-    /** Runs on the shard's loop. */
-    private static VolumeView withNewestPublications(VolumeView view, Shard shard) {
+    /** Gives a cached view the newest publications and names. Runs on the shard's loop. */
+    private static VolumeView updated(VolumeView view, Shard shard) {
         Publications cached = view.volume().publications();
         Publications newest =
                 shard.publications(view.volume().id())
                         .filter(served -> served.changes() > cached.changes())
                         .orElse(cached);
-        return with(view, newest);
+        return with(view, shard.withNewestNames(view.volume()).withPublications(newest));
     }
 
     /** Returns a copy of a cached view with these publications. */
     static VolumeView with(VolumeView view, Publications publications) {
+        return with(view, view.volume().withPublications(publications));
+    }
+
+    private static VolumeView with(VolumeView view, VolumeRow row) {
         return new VolumeView(
-                view.volume().withPublications(publications),
+                row,
                 view.extents(),
                 view.locations(),
                 view.servers(),

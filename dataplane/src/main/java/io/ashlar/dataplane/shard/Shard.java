@@ -29,6 +29,7 @@ import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.UnreadableRange;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
@@ -183,6 +184,11 @@ public final class Shard implements AutoCloseable {
     /** Returns whether {@link #attach} can succeed without the metadata group (protocol.md, P9). */
     public boolean reaches(VolumeId volume) {
         return leases.reaches(volume);
+    }
+
+    /** See {@link Leases#withNewestNames}. */
+    public VolumeRow withNewestNames(VolumeRow row) {
+        return leases.withNewestNames(row);
     }
 
     /** Returns a volume's publications, if this shard coordinates it. */

@@ -1,0 +1,107 @@
+package io.ashlar.dataplane.server;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Renames volumes under their NBD clients, with real servers and sockets. */
+@Timeout(120)
+@Tag("long")
+class RenamedVolumeTest {
+
+    private static final byte[] DATA = NbdClient.nonZero(4096);
+
+    @TempDir private Path directory;
+
+    private static void rename(TestCluster cluster, String from, String to, boolean force) {
+        Answer answer = cluster.client().submit(new Command.RenameVolume(from, to, force));
+        assertInstanceOf(Answer.Volume.class, answer, answer::toString);
+    }
+
+    /** The class's timeout bounds the wait. */
+    private static void await(BooleanSupplier condition) throws InterruptedException {
+        while (!condition.getAsBoolean()) {
+            Thread.sleep(10);
+        }
+    }
+
+    private static void assertReads(
+            byte[] expected, TestCluster cluster, String server, String name) throws IOException {
+        try (NbdClient client = cluster.connect(server, name)) {
+            assertArrayEquals(expected, client.read(0, 4096));
+        }
+    }
+
+    @Test
+    void aNameNeverLeadsToAnotherVolume() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory)) {
+            cluster.createVolume("a", 8 << 20);
+            try (NbdClient atHolder = cluster.connect("server-1", "a");
+                    NbdClient forwarded = cluster.connect("server-2", "a")) {
+                long epoch = cluster.epoch("a");
+                rename(cluster, "a", "b", false);
+                await(() -> cluster.epoch("b") > epoch);
+                atHolder.write(0, DATA);
+                assertArrayEquals(DATA, forwarded.read(0, 4096));
+                assertReads(DATA, cluster, "server-3", "a");
+                assertReads(DATA, cluster, "server-3", "b");
+            }
+
+            await(() -> cluster.holder("b").isEmpty());
+            rename(cluster, "b", "b", true);
+            cluster.createVolume("a", 8 << 20);
+
+            // Both servers have cached the first volume as "a", and can reach it without the group.
+            try (NbdClient atHolder = cluster.connect("server-1", "b");
+                    NbdClient forwarded = cluster.connect("server-2", "b")) {
+                cluster.silenceMetadata();
+                assertThrows(IOException.class, () -> cluster.connect("server-1", "a"));
+                assertThrows(IOException.class, () -> cluster.connect("server-2", "a"));
+                assertReads(DATA, cluster, "server-2", "b");
+                assertArrayEquals(atHolder.read(0, 4096), forwarded.read(0, 4096));
+                cluster.endSilence();
+            }
+            assertReads(new byte[4096], cluster, "server-1", "a");
+
+            cluster.stop("server-3");
+            cluster.start("server-3", group -> new RenamedAfterLookup(group, cluster));
+            cluster.createVolume("raced", 8 << 20);
+            assertThrows(IOException.class, () -> cluster.connect("server-3", "raced"));
+        }
+    }
+
+    /** Renames the volume "raced" after a server has looked it up, but before it has the lease. */
+    private record RenamedAfterLookup(MetadataClient group, TestCluster cluster)
+            implements MetadataClient {
+        @Override
+        public Answer submit(Command command) {
+            if (command instanceof Command.AcquireLease
+                    && group.ask(new Query.ShowVolume("raced")) instanceof Answer.Volume) {
+                rename(cluster, "raced", "gone", false);
+            }
+            return group.submit(command);
+        }
+
+        @Override
+        public Answer ask(Query query) {
+            return group.ask(query);
+        }
+
+        @Override
+        public void close() {
+            group.close();
+        }
+    }
+}
