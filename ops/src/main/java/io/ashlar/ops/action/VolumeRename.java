@@ -1,8 +1,11 @@
 package io.ashlar.ops.action;
 
 import io.ashlar.common.api.Internal;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.VolumeView;
 
 /** Renames a volume. Its clients stay attached. */
@@ -17,5 +20,24 @@ public final class VolumeRename {
     /** See {@link Command.RenameVolume}. */
     public VolumeView run(String name, String newName, boolean force) {
         return Answers.volume(metadata.submit(new Command.RenameVolume(name, newName, force)));
+    }
+
+    /**
+     * Reads a volume by its current name.
+     *
+     * @throws StorageException {@code NOT_FOUND}; for a former name, the message names its volume
+     */
+    public VolumeView show(String name, boolean retained) {
+        VolumeView view =
+                Answers.volume(
+                        metadata.ask(new Query.ShowVolume(name, retained, /* former= */ true)));
+        String now = view.volume().name();
+        if (!now.equals(name)) {
+            throw new StorageException(
+                    ErrorCode.NOT_FOUND,
+                    "volume '%s' was renamed to '%s', which reserves the old name for NBD clients; 'ashlar volume rename %s %s --force' frees it"
+                            .formatted(name, now, now, now));
+        }
+        return view;
     }
 }

@@ -117,7 +117,11 @@ final class AttachCommand implements Runnable {
             return servers;
         }
         return Addresses.of(
-                session.ask(new Query.ShowVolume(volume), Answer.Volume.class).view(),
+                session.ask(
+                                new Query.ShowVolume(
+                                        volume, /* retained= */ false, /* former= */ true),
+                                Answer.Volume.class)
+                        .view(),
                 session.ask(new Query.ListServers(), Answer.Servers.class).servers());
     }
 }

@@ -22,6 +22,7 @@ import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.LeadReport;
 import io.ashlar.ops.report.RebuildReport;
 import io.ashlar.ops.report.SurvivorReport;
+import io.ashlar.ops.report.Warning;
 import io.ashlar.ops.tables.TableExport;
 import io.ashlar.ops.tables.TableText;
 import java.nio.file.Path;
@@ -303,7 +304,12 @@ final class MetadataCommand implements Runnable {
                                     "Confirms that no server has run since the file was written.")
                     boolean unchanged) {
         TableFiles.importInto(config(peer, group, target), file, unchanged);
-        session.print(new DoneReport("imported", file.toString()));
+        Warning tokens =
+                new Warning(
+                        "tokens",
+                        file.toString(),
+                        "API tokens are never imported: create them again with 'ashlar token create'");
+        session.print(new DoneReport("imported", file.toString(), List.of(tokens)));
     }
 
     @Command(

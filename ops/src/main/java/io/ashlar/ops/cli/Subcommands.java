@@ -69,6 +69,7 @@ final class Subcommands {
         all.put("mirror", () -> new MirrorCommands(session));
         all.put("balance", () -> new BalanceCommand(session));
         all.put("settings", () -> new SettingsCommand(session));
+        all.put("token", () -> new TokenCommands(session));
         all.put("metadata", () -> daemon(new MetadataCommand(session), arguments));
         all.put("runner", () -> new RunnerCommand(session));
         all.put("dev", () -> new DevCommand(session, devClusters, out));

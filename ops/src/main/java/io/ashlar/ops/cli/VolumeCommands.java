@@ -12,6 +12,7 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query.ListServers;
 import io.ashlar.metadata.api.Query.ReadVolume;
 import io.ashlar.metadata.api.Query.ShowVolume;
+import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -29,9 +30,11 @@ import io.ashlar.ops.action.VolumeDeletion;
 import io.ashlar.ops.action.VolumeFlatten;
 import io.ashlar.ops.action.VolumeGrowth;
 import io.ashlar.ops.action.VolumeHandover;
+import io.ashlar.ops.action.VolumeLabels;
 import io.ashlar.ops.action.VolumeOverride;
 import io.ashlar.ops.action.VolumePolicyChange;
 import io.ashlar.ops.action.VolumePublication;
+import io.ashlar.ops.action.VolumeRename;
 import io.ashlar.ops.cli.image.ImageTransfer;
 import io.ashlar.ops.cli.session.CopyProgress;
 import io.ashlar.ops.cli.session.OutputFormat;
@@ -42,8 +45,10 @@ import io.ashlar.ops.csi.Driver;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.FlattenReport;
 import io.ashlar.ops.report.JsonPages;
+import io.ashlar.ops.report.LabelsReport;
 import io.ashlar.ops.report.OverrideReport;
 import io.ashlar.ops.report.RekeyReport;
+import io.ashlar.ops.report.RenameReport;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.VolumeReport;
 import io.ashlar.ops.report.VolumesReport;
@@ -51,7 +56,10 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -153,11 +161,22 @@ final class VolumeCommands {
                             description = "Lists only volumes whose names sort after this one.")
                     String after,
             @Option(
+                            names = "--label",
+                            paramLabel = "KEY=VALUE",
+                            description =
+                                    "Lists only volumes with this label. Repeat it to require several.")
+                    @Nullable List<String> label,
+            @Option(
                             names = "--deleted",
                             description =
                                     "Lists instead the deleted volumes that still take space, because their snapshots were kept or have clones.")
                     boolean deleted) {
+        Map<String, String> labels = LabelArguments.pairs(label == null ? List.of() : label);
         if (deleted) {
+            if (!labels.isEmpty()) {
+                throw new StorageException(
+                        ErrorCode.INVALID, "--deleted cannot be combined with --label");
+            }
             if (!prefix.isEmpty() || state.isPresent() || limit.isPresent() || !after.isEmpty()) {
                 throw new StorageException(
                         ErrorCode.INVALID,
@@ -170,43 +189,43 @@ final class VolumeCommands {
             throw new StorageException(ErrorCode.INVALID, "--limit must be at least 1");
         }
         VolumeSelection wanted = new VolumeSelection(prefix, state, after, limit.orElse(0));
+        Function<MetadataClient, VolumePages> pages =
+                metadata -> new VolumeLabels(metadata).having(labels);
         if (session.format() == OutputFormat.JSON) {
-            session.withClient(metadata -> streamJson(metadata, wanted));
+            session.withClient(metadata -> streamJson(pages.apply(metadata), wanted));
         } else if (watch) {
-            session.print(watch, () -> session.withClient(metadata -> all(metadata, wanted)));
+            session.print(
+                    watch,
+                    () -> session.withClient(metadata -> all(pages.apply(metadata), wanted)));
         } else {
-            session.withClient(metadata -> stream(metadata, wanted));
+            session.withClient(metadata -> stream(pages.apply(metadata), wanted));
         }
     }
 
-    private static VolumesReport all(MetadataClient metadata, VolumeSelection wanted) {
-        return VolumesReport.of(Answers.volumePages(metadata).all(true, wanted));
+    private static VolumesReport all(VolumePages pages, VolumeSelection wanted) {
+        return VolumesReport.of(pages.all(true, wanted));
     }
 
-    private boolean streamJson(MetadataClient metadata, VolumeSelection wanted) {
+    private boolean streamJson(VolumePages pages, VolumeSelection wanted) {
         JsonPages json = new JsonPages("volumes");
         String next =
-                Answers.volumePages(metadata)
-                        .each(
-                                true,
-                                wanted,
-                                page ->
-                                        session.showPart(
-                                                json.page(VolumesReport.of(page).volumes())));
+                pages.each(
+                        true,
+                        wanted,
+                        page -> session.showPart(json.page(VolumesReport.of(page).volumes())));
         return session.show(json.end(Optional.of(next).filter(name -> !name.isEmpty())));
     }
 
     /** Prints each page of volumes as it arrives. */
-    private String stream(MetadataClient metadata, VolumeSelection wanted) {
+    private String stream(VolumePages pages, VolumeSelection wanted) {
         VolumesReport.Listing listing = new VolumesReport.Listing();
-        return Answers.volumePages(metadata)
-                .each(
-                        true,
-                        wanted,
-                        page -> {
-                            String lines = listing.text(VolumesReport.of(page));
-                            return lines.isEmpty() || session.show(lines);
-                        });
+        return pages.each(
+                true,
+                wanted,
+                page -> {
+                    String lines = listing.text(VolumesReport.of(page));
+                    return lines.isEmpty() || session.show(lines);
+                });
     }
 
     @Command(
@@ -220,7 +239,7 @@ final class VolumeCommands {
                     boolean deleted) {
         session.print(
                 session.withClient(metadata -> {
-                    VolumeView view = Answers.volume(metadata.ask(new ShowVolume(name, deleted)));
+                    VolumeView view = new VolumeRename(metadata).show(name, deleted);
                     VolumeReport report =
                             VolumeReport.of(view)
                                     .withBackups(metadata)
@@ -276,6 +295,47 @@ final class VolumeCommands {
         session.print(
                 session.withClient(
                         metadata -> new VolumePolicyChange(metadata, name).run(policy::of)));
+    }
+
+    @Command(
+            name = "rename",
+            description = {
+                "Renames a volume without disrupting its clients. It keeps its id, snapshots and schedules.",
+                "If the volume was ever attached, its old name stays reserved, and NBD clients still reach it under that name. Access rules and existing backups are not renamed."
+            })
+    void rename(
+            @Parameters(paramLabel = "NAME") String name,
+            @Parameters(paramLabel = "NEW") String newName,
+            @Option(
+                            names = "--force",
+                            description =
+                                    "Confirms that no client will use the volume's old names again, and frees them for other volumes. NEW may equal NAME. Refused while NBD clients are attached.")
+                    boolean force) {
+        session.print(
+                session.withClient(metadata -> {
+                    // Read first, so that a failure of this query is not taken for a failed rename.
+                    VolumeRename rename = new VolumeRename(metadata);
+                    VolumeReport before =
+                            VolumeReport.of(rename.show(name, false)).withBackups(metadata);
+                    return RenameReport.of(before, rename.run(name, newName, force).volume());
+                }));
+    }
+
+    @Command(
+            name = "label",
+            description = "Sets or removes labels of a volume, and prints its labels.")
+    void label(
+            @Parameters(paramLabel = "NAME") String name,
+            @Parameters(
+                            paramLabel = "KEY=VALUE",
+                            arity = "1..*",
+                            description = "A label to set, or KEY- to remove one.")
+                    List<String> words) {
+        LabelArguments changes = LabelArguments.changes(words);
+        VolumeView view =
+                session.withClient(metadata ->
+                        new VolumeLabels(metadata).run(name, changes.set(), changes.remove()));
+        session.print(new LabelsReport(name, view.volume().labels()));
     }
 
     @Command(

@@ -23,7 +23,7 @@ public record SurvivorReport(String id, String address, long term, long index, b
                         index,
                         alone
                                 ? "it is now the only member: start it, then start the other peers"
-                                        + " with empty directories"
+                                        + " with empty directories; check 'ashlar token list', because the latest revocations may be lost"
                                 : "any later entries on the other peers would be lost; add"
                                         + " --accept-loss to proceed");
     }

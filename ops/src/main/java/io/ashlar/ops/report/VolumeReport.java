@@ -55,6 +55,7 @@ import java.util.stream.Collectors;
  * @param blockSize the logical block size for NVMe hosts, in bytes
  * @param nvme the publications of the volume and its snapshots to NVMe hosts; filled in only for
  *     {@code volume show} and the console
+ * @param formerNames the earlier names under which NBD clients still reach it
  */
 public record VolumeReport(
         String name,
@@ -79,7 +80,9 @@ public record VolumeReport(
         List<Publication> publications,
         List<String> readOnlyNotEnforcedBy,
         int blockSize,
-        List<NvmeReport> nvme)
+        List<NvmeReport> nvme,
+        Map<String, String> labels,
+        List<String> formerNames)
         implements Report {
 
     /** Creates a report without backup information or placement rules. */
@@ -121,6 +124,8 @@ public record VolumeReport(
                 List.of(),
                 List.of(),
                 VolumeRow.DEFAULT_BLOCK_BYTES,
+                List.of(),
+                Map.of(),
                 List.of());
     }
 
@@ -242,7 +247,9 @@ public record VolumeReport(
                         .toList(),
                 List.of(),
                 volume.blockBytes(),
-                List.of());
+                List.of(),
+                volume.labels(),
+                volume.formerNames());
     }
 
     /** A copy that names the servers which do not enforce the volume's read-only publications. */
@@ -274,7 +281,9 @@ public record VolumeReport(
                 publications,
                 servers.below(ServerReport.READ_ONLY_PUBLICATIONS),
                 blockSize,
-                nvme);
+                nvme,
+                labels,
+                formerNames);
     }
 
     /** A copy that says how NVMe hosts attach the volume and its snapshots. */
@@ -311,7 +320,9 @@ public record VolumeReport(
                 publications,
                 readOnlyNotEnforcedBy,
                 blockSize,
-                hosts);
+                hosts,
+                labels,
+                formerNames);
     }
 
     private static <A extends Answer> A ask(
@@ -348,7 +359,9 @@ public record VolumeReport(
                 publications,
                 readOnlyNotEnforcedBy,
                 blockSize,
-                nvme);
+                nvme,
+                labels,
+                formerNames);
     }
 
     /**
@@ -395,7 +408,9 @@ public record VolumeReport(
                 publications,
                 readOnlyNotEnforcedBy,
                 blockSize,
-                nvme);
+                nvme,
+                labels,
+                formerNames);
     }
 
     private static List<String> uris(VolumeView view) {
@@ -519,6 +534,11 @@ public record VolumeReport(
                 + (blockSize == VolumeRow.DEFAULT_BLOCK_BYTES
                         ? ""
                         : "\n\nblock size\n" + blockSize + " bytes")
+                + (labels.isEmpty() ? "" : "\n\nlabels\n" + new LabelsReport(name, labels).text())
+                + (formerNames.isEmpty()
+                        ? ""
+                        : "\n\nformer names, reserved for NBD clients\n"
+                                + String.join("\n", formerNames))
                 + published()
                 + hosts()
                 + rules()

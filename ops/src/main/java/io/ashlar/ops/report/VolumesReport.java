@@ -9,6 +9,7 @@ import io.ashlar.metadata.model.VolumeState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -28,6 +29,7 @@ public record VolumesReport(List<Volume> volumes, Optional<String> next) impleme
      *     an extent has no usable mirror; "unknown" if the metadata group runs an older version
      * @param mirrorsInSync the number of in-sync mirrors of the worst extent
      * @param mirrorsReachable the number of reachable in-sync mirrors of the worst extent
+     * @param formerNames the earlier names under which NBD clients still reach it
      */
     public record Volume(
             String name,
@@ -39,7 +41,37 @@ public record VolumesReport(List<Volume> volumes, Optional<String> next) impleme
             long epoch,
             String health,
             Optional<Integer> mirrorsInSync,
-            Optional<Integer> mirrorsReachable) {}
+            Optional<Integer> mirrorsReachable,
+            Map<String, String> labels,
+            List<String> formerNames) {
+
+        /** Creates a volume without labels or former names. */
+        public Volume(
+                String name,
+                long id,
+                long size,
+                int extents,
+                int mirrors,
+                Optional<String> coordinator,
+                long epoch,
+                String health,
+                Optional<Integer> mirrorsInSync,
+                Optional<Integer> mirrorsReachable) {
+            this(
+                    name,
+                    id,
+                    size,
+                    extents,
+                    mirrors,
+                    coordinator,
+                    epoch,
+                    health,
+                    mirrorsInSync,
+                    mirrorsReachable,
+                    Map.of(),
+                    List.of());
+        }
+    }
 
     /** Builds the report from the metadata group's answer. */
     public static VolumesReport of(Answer.Volumes answer) {
@@ -66,7 +98,9 @@ public record VolumesReport(List<Volume> volumes, Optional<String> next) impleme
                 row.lease().epoch(),
                 health.map(h -> word(h.state(row.policy().mirrors()))).orElse("unknown"),
                 health.map(VolumeHealth::inSync),
-                health.map(VolumeHealth::reachable));
+                health.map(VolumeHealth::reachable),
+                row.labels(),
+                row.formerNames());
     }
 
     @Override

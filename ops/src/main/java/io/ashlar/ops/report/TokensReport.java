@@ -1,0 +1,110 @@
+package io.ashlar.ops.report;
+
+import io.ashlar.common.api.Internal;
+import io.ashlar.common.config.ByteSize;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.TokenRow;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** The API tokens, sorted by name. It has neither secrets nor their hashes. */
+@Internal
+public record TokensReport(List<Token> tokens) implements Report {
+
+    /**
+     * One token.
+     *
+     * @param prefix the prefix of the volumes that it may use; empty for all
+     * @param quota its limits, where 0 means none
+     * @param used what the volumes under its prefix use; empty if it has neither prefix nor quota
+     */
+    @Internal
+    public record Token(
+            long id,
+            String name,
+            String role,
+            String prefix,
+            Quota quota,
+            Optional<Quota> used,
+            String createdAt,
+            String expiresAt,
+            boolean expired) {}
+
+    /**
+     * A new token with its secret. The text is the secret alone, so that a script can capture it.
+     */
+    @Internal
+    public record Created(long id, String name, String expiresAt, String secret) implements Report {
+
+        /** Builds the report from the token's row. */
+        public static Created of(TokenRow row, String secret) {
+            return new Created(row.id(), row.name(), time(row.expiresAtMillis()), secret);
+        }
+
+        @Override
+        public String text() {
+            return secret;
+        }
+
+        /** Omits the secret. */
+        @Override
+        public String toString() {
+            return "token " + name;
+        }
+    }
+
+    /** Builds the report from the metadata group's answer. */
+    public static TokensReport of(Answer.Tokens answer) {
+        List<Token> tokens = new ArrayList<>();
+        for (int i = 0; i < answer.tokens().size(); i++) {
+            TokenRow row = answer.tokens().get(i);
+            tokens.add(
+                    new Token(
+                            row.id(),
+                            row.name(),
+                            row.role().name().toLowerCase(Locale.ROOT),
+                            row.prefix(),
+                            row.quota(),
+                            row.metered() ? Optional.of(answer.usage().get(i)) : Optional.empty(),
+                            time(row.createdAtMillis()),
+                            time(row.expiresAtMillis()),
+                            row.expired(answer.nowMillis())));
+        }
+        return new TokensReport(List.copyOf(tokens));
+    }
+
+    private static String time(long millis) {
+        return Instant.ofEpochSecond(millis / 1000).toString();
+    }
+
+    @Override
+    public String text() {
+        TextTable table =
+                new TextTable("NAME", "ROLE", "PREFIX", "VOLUMES", "PROVISIONED", "EXPIRES");
+        for (Token token : tokens) {
+            Quota limit = token.quota;
+            table.row(
+                    token.name,
+                    token.role,
+                    token.prefix,
+                    token.used
+                            .map(used ->
+                                    used.volumes()
+                                            + (limit.volumes() > 0 ? "/" + limit.volumes() : ""))
+                            .orElse(""),
+                    token.used
+                            .map(used ->
+                                    new ByteSize(used.bytes())
+                                            + (limit.bytes() > 0
+                                                    ? "/" + new ByteSize(limit.bytes())
+                                                    : ""))
+                            .orElse(""),
+                    token.expired ? "expired" : token.expiresAt);
+        }
+        return table.toString();
+    }
+}
