@@ -16,7 +16,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -70,6 +72,13 @@ class ClusterWatchTest {
         JsonNode none = list("", "me-2 degraded");
         assertEquals(0, none.get("matching").asInt());
         assertEquals(30, none.get("total").asInt());
+    }
+
+    @Test
+    void aSearchFindsLabels() throws IOException {
+        create(3);
+        cluster.submit(new Command.SetLabels("volume-1", Map.of("team", "Zürich/../?"), Set.of()));
+        assertEquals(List.of("volume-1"), list("", "team=zürich/../?").findValuesAsText("name"));
     }
 
     @Test
