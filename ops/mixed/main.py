@@ -90,7 +90,7 @@ def _run(options: argparse.Namespace, scratch: pathlib.Path) -> int:
 
     out = (options.out or pathlib.Path(tempfile.mkdtemp(prefix="ashlar-mixed-logs-"))).resolve()
     out.mkdir(parents=True, exist_ok=True)
-    for name in [*DAEMONS, DUPLICATE, "csi", "runner"]:
+    for name in [*DAEMONS, DUPLICATE, "csi", "runner", "api"]:
         (out / f"{name}.log").unlink(missing_ok=True)
     os.environ["TMPDIR"] = str(scratch)  # killed JVMs leave their native libraries there
     world = World(options.launcher.resolve(), scratch, out, random.Random(options.seed))
@@ -112,6 +112,7 @@ def _run(options: argparse.Namespace, scratch: pathlib.Path) -> int:
         signal.signal(signal.SIGTERM, signal.SIG_IGN)
         world.threads.abort(SetupError("the run is over"))
         world.commands.kill_all()
+        world.api.kill()
         world.cluster.destroy()
     if code or options.out:
         verdict += f"; history and logs are in {out}"

@@ -11,6 +11,7 @@ from collections.abc import Callable
 from typing import TypeVar
 
 from . import csi, runner
+from .api import Request
 from .capture import Capture
 from .cluster import PEERS, SERVERS
 from .commands import Json
@@ -49,13 +50,16 @@ def operation(volumes: int = 1, exclusive: bool = False) -> Callable[[F], F]:
 
 @operation(volumes=0)
 def create(task: Task, encrypted: bool = False, on_one_server: bool = False,
-           nvme: bool = False) -> Volume:
+           nvme: bool = False, name: str | None = None) -> Volume:
     """Two mirrors or more by default, so that one rolled-back server loses nothing."""
-    name, size = task.name("v"), MIB + _random_size(task, 3)
-    task.command("volume", "create", name, "--size", size,
-                 "--extent-size", (64 if on_one_server else task.rng.choice([2, 3, 64])) * MIB,
-                 "--mirrors", 1 if on_one_server else task.rng.choice([2, 3]),
-                 *_master_key(task, encrypted), done_if="ALREADY_EXISTS")
+    name, size = name or task.name("v"), MIB + _random_size(task, 3)
+    extent = (64 if on_one_server else task.rng.choice([2, 3, 64])) * MIB
+    mirrors = 1 if on_one_server else task.rng.choice([2, 3])
+    task.command("volume", "create", name, "--size", size, "--extent-size", extent,
+                 "--mirrors", mirrors, *_master_key(task, encrypted), done_if="ALREADY_EXISTS",
+                 api=Request("POST", "/v1/volumes", {
+                     "name": name, "size": size, "extentSize": extent, "encrypted": encrypted,
+                     "policy": {"mirrors": mirrors}}))
     volume = task.add(name, Image(size), encrypted)
     if nvme:
         volume.subsystem = task.command("volume", "publish", name, "--host", HOST_NQN)["subsystem"]
@@ -70,7 +74,8 @@ def create_encrypted(task: Task) -> Volume:
 
 @operation(exclusive=True)
 def delete(task: Task, volume: Volume) -> None:
-    task.command("volume", "delete", volume.name, "--snapshots", "--force", done_if="NOT_FOUND")
+    task.command("volume", "delete", volume.name, "--snapshots", "--force", done_if="NOT_FOUND",
+                 api=Request("DELETE", f"/v1/volumes/{volume.name}?snapshots=true&force=true"))
     del task.world.volumes[volume.name]
 
 
@@ -79,15 +84,18 @@ def grow(task: Task, volume: Volume) -> None:
     size = volume.size + 16 * SECTOR + _random_size(task, 2)
     with volume.lock:
         volume.image.grow(size)
-    task.command("volume", "grow", volume.name, "--size", size,
-                 *["--reconnect"] * task.rng.randrange(2))
+    reconnect = bool(task.rng.randrange(2))
+    task.command("volume", "grow", volume.name, "--size", size, *["--reconnect"] * reconnect,
+                 api=Request("POST", f"/v1/volumes/{volume.name}/grow",
+                             {"size": size, "reconnect": reconnect}))
     volume.size = size
 
 
 @operation()
 def set_mirrors(task: Task, volume: Volume) -> None:
     for count in task.rng.sample([2, 3, 4], 2):
-        task.command("volume", "set", volume.name, "--mirrors", count)
+        task.command("volume", "set", volume.name, "--mirrors", count,
+                     api=Request("PATCH", f"/v1/volumes/{volume.name}/policy", {"mirrors": count}))
 
 
 @operation()
@@ -98,7 +106,9 @@ def set_limits(task: Task, volume: Volume) -> None:
 
 @operation()
 def handover(task: Task, volume: Volume) -> None:
-    task.command("volume", "handover", volume.name, "--to", task.rng.choice(SERVERS))
+    server = task.rng.choice(SERVERS)
+    task.command("volume", "handover", volume.name, "--to", server,
+                 api=Request("POST", f"/v1/volumes/{volume.name}/handover", {"to": server}))
 
 
 @operation(exclusive=True)
@@ -147,7 +157,9 @@ def snapshot(task: Task, *volumes: Volume) -> str:
 
     with Capture(volumes) as capture:
         answer = task.command("snapshot", "create", *exports, "--timeout", 120,
-                              done_if="ALREADY_EXISTS")
+                              done_if="ALREADY_EXISTS",
+                              api=Request("POST", "/v1/snapshot-groups", {
+                                  "volumes": [volume.name for volume in volumes], "name": name}))
         sizes = {row["volume"]: row["size"] for row in answer.get("snapshots") or task.retry(find)}
     if set(sizes) != {volume.name for volume in volumes}:
         raise Violation(f"of the group {exports} only {sorted(sizes)} have a snapshot")
@@ -167,7 +179,8 @@ def group_snapshot(task: Task, *volumes: Volume) -> None:
 @operation()
 def delete_snapshot(task: Task, volume: Volume, name: str | None = None) -> None:
     name = name or _any_snapshot(task, volume)
-    task.command("snapshot", "delete", f"{volume.name}@{name}", done_if="NOT_FOUND")
+    task.command("snapshot", "delete", f"{volume.name}@{name}", done_if="NOT_FOUND",
+                 api=Request("DELETE", f"/v1/volumes/{volume.name}/snapshots/{name}"))
     del volume.snapshots[name]
 
 
@@ -220,8 +233,11 @@ def clone(task: Task, origin: Volume) -> Volume:
 def _clone_of(task: Task, origin: Volume, source: str) -> Volume:
     name = task.name("v")
     size = origin.snapshots[source].size + task.rng.choice([0, 0, _random_size(task, 2)])
+    two = task.rng.randrange(2)
     task.command("snapshot", "clone", f"{origin.name}@{source}", name, "--size", size,
-                 *["--mirrors", "2"] * task.rng.randrange(2), done_if="ALREADY_EXISTS")
+                 *["--mirrors", "2"] * two, done_if="ALREADY_EXISTS",
+                 api=Request("POST", f"/v1/volumes/{origin.name}/snapshots/{source}/clone", {
+                     "name": name, "size": size, "policy": {"mirrors": 2} if two else {}}))
     return task.add(name, origin.snapshots[source].copy(size), origin.encrypted)
 
 

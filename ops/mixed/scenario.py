@@ -5,8 +5,8 @@ import random
 import time
 from collections.abc import Sequence
 
-from . import (checks, composites, csi_operations, faults,  # noqa: F401 - they register steps
-               placement, rollbacks)
+from . import (api_operations, checks, composites, csi_operations,  # noqa: F401 - they register
+               faults, placement, rollbacks)
 from .client import REQUESTS
 from .deck import Deck
 from .errors import SetupError
@@ -23,6 +23,7 @@ def run(world: World, seed: int, minutes: float, step_names: Sequence[str],
     steps = Deck(step_names, random.Random(f"{seed} steps"))
     operations = Deck(operation_names, random.Random(f"{seed} operations"))
     world.cluster.create()
+    world.api.create_token(world.commands)
     Step(world, random.Random(f"{seed} 0"), 0, operations).balance_volumes()
     for number in itertools.count(1):
         name = steps.draw()
@@ -41,7 +42,7 @@ def run(world: World, seed: int, minutes: float, step_names: Sequence[str],
     expected = {"steps": sorted(steps.drawn) if partial else step_names,
                 "operations": sorted(operations.drawn) if partial else operation_names,
                 "requests": ["write", "flush", "read"] if partial else REQUESTS,
-                "outcomes": ["NVMe commands completed"]}
+                "outcomes": ["NVMe commands completed", "API requests done"]}
     missed = [name for group, names in expected.items() for name in names
               if not world.journal.counts[group, name]]
     if missed:

@@ -7,9 +7,11 @@ succeeds. So every operation completes, and a seed leads to the same volumes wha
 import itertools
 import random
 import threading
+import uuid
 from collections.abc import Callable
 from typing import TypeVar
 
+from .api import Request
 from .commands import Json
 from .connection import Connection, any_server
 from .content import MIB, SECTOR
@@ -29,6 +31,7 @@ class Task:
         """Without `healed` there is no fault."""
         self.world, self.rng, self._label = world, fork(rng), label
         self._timing = fork(rng)  # for all draws whose number depends on timing
+        self._interface = random.Random(label)  # chooses between the command line and the API
         self._healed, self._kill_commands = healed, kill_commands
         self._numbers = itertools.count(1)
         self.failures = 0
@@ -57,8 +60,13 @@ class Task:
         raise Violation(f"fails for {LIMIT} s without a fault: {message}")
 
     def command(self, *words: object, done_if: str | None = None,
-                cleanup: Callable[[], object] = lambda: None) -> Json:
-        """`done_if` is the error that, on a retry, shows that an earlier attempt took effect."""
+                cleanup: Callable[[], object] = lambda: None, api: Request | None = None) -> Json:
+        """`done_if` is the error that, on a retry, shows that an earlier attempt took effect.
+
+        `api` is a request with the same effect, which is sent instead in half of the cases.
+        """
+        if api and self._interface.random() < 0.5:
+            return self.request(api, kill_within=0.1 if self._kill_commands else None)
         attempts = itertools.count()
 
         def attempt() -> Json:
@@ -72,6 +80,26 @@ class Task:
                     return {}
                 raise
         return self.retry(attempt, cleanup)
+
+    def request(self, request: Request, kill_within: float | None = None) -> Json:
+        """Repeats an API request with its key. No error may result from an earlier attempt.
+
+        With `kill_within`, the API is killed at a random time up to that many seconds later.
+        """
+        key, attempts = str(uuid.uuid4()), itertools.count()
+
+        def attempt() -> Json:
+            nonlocal key
+            first = next(attempts) == 0
+            kill_after = self._timing.uniform(0, kill_within) if kill_within and first else None
+            try:
+                return self.world.api.attempt(request, key, kill_after)
+            except Unavailable as failure:
+                # A snapshot that its coordinator has aborted has used its key up.
+                if request.path == "/v1/snapshot-groups" and '"CONFLICT"' in str(failure):
+                    key = str(uuid.uuid4())
+                raise
+        return self.retry(attempt)
 
     def query(self, *words: object) -> Json:
         return self.retry(lambda: self.world.commands.attempt(*words))

@@ -3,6 +3,7 @@
 import pathlib
 import random
 
+from .api import Api
 from .client import Client
 from .cluster import Cluster
 from .commands import Commands
@@ -20,6 +21,7 @@ class World:
         self.threads = Threads()
         self.cluster = Cluster(launcher, scratch, out, self.threads, rng)
         self.commands = Commands(launcher, self.journal, self.threads)
+        self.api = Api(self.cluster, self.journal, self.threads)
         self.volumes: dict[str, Volume] = {}
         self.reserved: set[str] = set()  # volumes that one step uses exclusively
         self.power_may_fail = False  # new volumes inherit it

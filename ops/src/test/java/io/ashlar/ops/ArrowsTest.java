@@ -1,6 +1,7 @@
 package io.ashlar.ops;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -85,6 +86,7 @@ class ArrowsTest {
                     .resideInAnyPackage(
                             "picocli..",
                             "io.ashlar.ops.cli..",
+                            "io.ashlar.ops.api..",
                             "io.ashlar.ops.csi..",
                             "io.ashlar.ops.console..");
 
@@ -97,6 +99,25 @@ class ArrowsTest {
                     .dependOnClassesThat()
                     .haveNameMatching(
                             "java\\.io\\.(Console|PrintWriter|PrintStream)|.*\\.(Json|JsonPages|TextTable)");
+
+    @ArchTest
+    static final ArchRule apiPackagesDependOnlyDownwards =
+            layeredArchitecture()
+                    .consideringOnlyDependenciesInLayers()
+                    .layer("server")
+                    .definedBy("io.ashlar.ops.api")
+                    .layer("resource")
+                    .definedBy("io.ashlar.ops.api.resource")
+                    .layer("route")
+                    .definedBy("io.ashlar.ops.api.route")
+                    .layer("http")
+                    .definedBy("io.ashlar.ops.api.http")
+                    .whereLayer("resource")
+                    .mayOnlyAccessLayers("route", "http")
+                    .whereLayer("route")
+                    .mayOnlyAccessLayers("http")
+                    .whereLayer("http")
+                    .mayNotAccessAnyLayer();
 
     @ArchTest
     static final ArchRule nothingDependsOnTheCommandLine =

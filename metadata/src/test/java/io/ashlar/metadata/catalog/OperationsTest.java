@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
@@ -36,12 +37,9 @@ class OperationsTest {
         return new UUID(8, n);
     }
 
-    private Command start(long operation, long starter) {
-        return keyed(
-                token,
-                operation,
-                new Command.StartOperation(id(operation), 1, "restore", "a-db", id(starter)));
-    }
+    /** Operation 1 is on the volume a-db, and each other one has a volume of its own. */
+ private Command start(long operation, long starter) { String volume = operation == 1 ? "a-db" : "a-db-" + operation;
+ return keyed(token, operation, new Command.StartOperation(id(operation), 1, "restore", volume, id(starter))); }
 
     private boolean starts(long operation, long starter) {
         return ((Answer.Operations) cluster.accepted(start(operation, starter))).started();
@@ -104,6 +102,34 @@ class OperationsTest {
         cluster.refused(FENCED, step(2, "a-2"));
         assertTrue(starts(1, 3));
         assertEquals(3, all().getFirst().attempt());
+    }
+
+    @Test
+    void aVolumeHasOneOperationAndAnInterruptedOneStaysFenced() {
+        long other = cluster.token("other", Role.VOLUMES, "", Quota.NONE);
+        Command second = as(other, new Command.StartOperation(id(2), 1, "revert", "a-db", id(1)));
+        Event concurrent = cluster.plan(second);
+        starts(1, 1);
+        assertFalse(cluster.applies(concurrent));
+        cluster.refused(IN_USE, second);
+
+        cluster.now += OperationRow.TIMEOUT.toMillis();
+        cluster.refused(FENCED, update(1, 1, State.RUNNING));
+        cluster.refused(FENCED, step(1, "a-1"));
+        cluster.accepted(second);
+    }
+
+    @Test
+    void anOperationCanOnlyFailOnceAnotherVolumeHasTheName() {
+        cluster.accepted(newVolume("a-db"));
+        starts(1, 1);
+        cluster.accepted(new Command.DeleteVolume("a-db", false));
+        cluster.accepted(newVolume("a-db"));
+
+        cluster.refused(ErrorCode.CONFLICT, update(1, 1, State.RUNNING));
+        cluster.refused(FENCED, step(1, "a-1"));
+        cluster.accepted(update(1, 1, State.FAILED));
+        cluster.refused(ErrorCode.CONFLICT, start(1, 2));
     }
 
     @Test

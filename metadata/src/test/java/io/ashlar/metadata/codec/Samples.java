@@ -377,7 +377,7 @@ final class Samples {
                         new Event.RequestRecorded(RequestResult.DONE)),
                 new Event.RequestRecorded(
                         new RequestResult(RequestResult.Kind.SNAPSHOTS, List.of(300L, 304L))),
-                new Event.OperationStarted(new StoredOperation(OPERATION, new UUID(3, 4))),
+                new Event.OperationStarted(new StoredOperation(OPERATION, new UUID(3, 4), 5)),
                 new Event.OperationUpdated(
                         ATTEMPT, OperationRow.State.SUCCEEDED, 1, "{}", Optional.empty(), AT));
     }

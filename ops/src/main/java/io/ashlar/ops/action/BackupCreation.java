@@ -8,6 +8,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.SnapshotSource;
@@ -15,6 +16,7 @@ import io.ashlar.ops.tool.IfEnded;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 import java.util.function.Supplier;
@@ -63,14 +65,65 @@ public final class BackupCreation {
         return saveCurrent(backups::repair, volume);
     }
 
+    /**
+     * Backs up a volume's current content under a name that only repetitions of this call use. It
+     * continues with the temporary snapshot, or returns the backup, that an earlier call has left.
+     */
+    public Backup createOnce(Backups backups, String volume, String name, boolean full) {
+        SnapshotName temporary = temporarySnapshot(volume, name);
+        Optional<Backup> made = find(backups, volume, name);
+        if (made.isPresent()) {
+            deleteOrReport(temporary);
+            return made.get();
+        }
+        VolumeView view = cluster.volume(volume);
+ if (view.volume().labels().containsKey(RepeatableRestore.RESTORING)) {
+   throw new StorageException(ErrorCode.CONFLICT, "volume '" + volume + "' is only partly restored, so it is not backed up");
+ }
+ if (view.namedSnapshots().stream()
+                .noneMatch(row -> row.name().equals(temporary.snapshot()))) {
+            take(temporary);
+        }
+        return saveAndDelete(full ? backups::createFull : backups::create, temporary, name);
+    }
+
+    /** Backs up a snapshot, unless the store has the backup of this very snapshot. */
+    public Backup createOnce(Backups backups, SnapshotName snapshot, boolean full) {
+        SnapshotRow row =
+                VolumeExports.taken(cluster.volumeOrRetained(snapshot.volume()), snapshot);
+        return find(backups, snapshot.volume(), snapshot.snapshot())
+                .filter(made ->
+                        made.snapshotId() == row.id().value()
+                                && made.cluster().equals(cluster.clusterId().toString()))
+                .orElseGet(() -> create(backups, snapshot.toString(), full));
+    }
+
+    private static Optional<Backup> find(Backups backups, String volume, String name) {
+        return backups.list(Optional.of(volume)).stream()
+                .filter(backup -> backup.name().equals(name))
+                .findFirst();
+    }
+
+    private static SnapshotName temporarySnapshot(String volume, String backup) {
+        return new SnapshotName(volume, "backup-" + backup);
+    }
+
+    private void take(SnapshotName snapshot) {
+        cluster.withClient(metadata ->
+                new SnapshotCreation(metadata, SNAPSHOT_TIMEOUT).run(List.of(snapshot)));
+    }
+
     private Backup saveCurrent(SaveOperation operation, String volume) {
         String now = Backups.nameAt(Instant.now());
-        SnapshotName temporary = new SnapshotName(volume, "backup-" + now);
-        cluster.withClient(metadata ->
-                new SnapshotCreation(metadata, SNAPSHOT_TIMEOUT).run(List.of(temporary)));
+        SnapshotName temporary = temporarySnapshot(volume, now);
+        take(temporary);
+        return saveAndDelete(operation, temporary, now);
+    }
+
+    private Backup saveAndDelete(SaveOperation operation, SnapshotName temporary, String name) {
         Backup backup;
         try (IfEnded _ = new IfEnded(() -> deleteOrReport(temporary))) {
-            backup = save(operation, temporary.toString(), now);
+            backup = save(operation, temporary.toString(), name);
         } catch (RuntimeException | OutOfMemoryError e) { // report the original failure
             deleteOrReport(temporary);
             throw e;

@@ -4,12 +4,11 @@ import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.VolumePolicy;
-import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.Backups;
@@ -19,6 +18,7 @@ import io.ashlar.ops.report.RestoreReport;
 import io.ashlar.ops.report.TransferReport;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -65,17 +65,19 @@ public final class BackupRestore {
      * Restores to a volume. If it creates the volume and then fails, it deletes the volume again.
      *
      * @param blockSize the logical block size, instead of the one that the backup records
+     * @param labels the labels of the volume, if it is new
      */
     public RestoreReport toVolume(
             String name,
             Optional<OverwritePolicy> overwrite,
             VolumePolicy policy,
-            Optional<Integer> blockSize) {
+            Optional<Integer> blockSize,
+            Map<String, String> labels) {
         int blockBytes = blockSize.orElseGet(() -> backups.blockBytes(backup));
-        Optional<VolumeView> existing = find(name);
+        Optional<VolumeRow> existing = cluster.findVolume(name);
         if (existing.isEmpty()) {
-            create(name, policy, blockBytes);
-            new NewVolumeGuard(name, () -> delete(name), errors).fill(() -> write(name, false));
+            VolumeId id = create(name, policy, blockBytes, labels);
+ new NewVolumeGuard(name, () -> delete(id), errors).fill(() -> write(name, false));
             return report(name, Optional.empty());
         }
         OverwritePolicy options =
@@ -85,7 +87,7 @@ public final class BackupRestore {
                                 "volume '%s' exists: name another with --to, or add --overwrite to replace its content"
                                         .formatted(name)));
         checkFit(existing.get(), policy.key().isPresent(), blockBytes);
-        if (policy.hasMirrorRules() && !policy.sameMirrorRules(existing.get().volume().policy())) {
+        if (policy.hasMirrorRules() && !policy.sameMirrorRules(existing.get().policy())) {
             throw new StorageException(
                     ErrorCode.INVALID,
                     "volume '%s' exists, and a restore does not change its device class, strict zones or minimum number of copies: use 'ashlar volume set'"
@@ -101,36 +103,28 @@ public final class BackupRestore {
         return report(name, saved);
     }
 
-    private Optional<VolumeView> find(String name) {
-        Query named = new Query.ListVolumes(false, VolumeSelection.named(name));
-        return cluster.ask(named, Answer.Volumes.class).volumes().stream()
-                        .anyMatch(volume -> volume.name().equals(name))
-                ? Optional.of(cluster.volume(name))
-                : Optional.empty();
-    }
-
-    private void checkFit(VolumeView existing, boolean encrypted, int blockBytes) {
-        String name = existing.volume().name();
-        if ((backup.encrypted() || encrypted) && existing.volume().policy().key().isEmpty()) {
+    private void checkFit(VolumeRow existing, boolean encrypted, int blockBytes) {
+        String name = existing.name();
+        if ((backup.encrypted() || encrypted) && existing.policy().key().isEmpty()) {
             throw new StorageException(
                     ErrorCode.INVALID,
                     "volume '%s' is not encrypted: restore to a new one, with --master-key FILE"
                             .formatted(name));
         }
-        if (existing.volume().blockBytes() != blockBytes) {
+        if (existing.blockBytes() != blockBytes) {
             throw new StorageException(
                     ErrorCode.INVALID,
                     "the backup has %d-byte blocks, but volume '%s' has %d-byte blocks: restore to a new one, or override the size with --block-size"
-                            .formatted(blockBytes, name, existing.volume().blockBytes()));
+                            .formatted(blockBytes, name, existing.blockBytes()));
         }
-        if (existing.volume().sizeBytes() < backup.size()) {
+        if (existing.sizeBytes() < backup.size()) {
             throw new StorageException(
                     ErrorCode.INVALID,
                     "the backup needs %s, but volume '%s' has %s: grow it first, or restore to a new one"
                             .formatted(
                                     new ByteSize(backup.size()),
                                     name,
-                                    new ByteSize(existing.volume().sizeBytes())));
+                                    new ByteSize(existing.sizeBytes())));
         }
     }
 
@@ -144,14 +138,15 @@ public final class BackupRestore {
         }
     }
 
-    private void create(String name, VolumePolicy policy, int blockBytes) {
+    private VolumeId create(
+            String name, VolumePolicy policy, int blockBytes, Map<String, String> labels) {
         if (backup.encrypted() && policy.key().isEmpty()) {
             throw new StorageException(
                     ErrorCode.INVALID,
                     "volume '%s' was encrypted when it was saved: add --master-key FILE to encrypt the new one"
                             .formatted(backup.volume()));
         }
-        new VolumeCreation(cluster).create(name, backup.size(), 0, policy, blockBytes);
+        return new VolumeCreation(cluster, labels).create(name, backup.size(), 0, policy, blockBytes).volume().id();
     }
 
     private void write(String name, boolean zeroFirst) {
@@ -179,10 +174,14 @@ public final class BackupRestore {
 
     /**
      * Deletes the new volume after a failed restore. Forcing the deletion is safe, because only
-     * this restore can have the volume attached.
+     * this restore can have the volume attached. Another volume may have taken its name since.
      */
-    private void delete(String name) {
-        cluster.submit(new Command.DeleteVolume(name, true), Answer.Done.class);
+    private void delete(VolumeId id) {
+        for (String name : cluster.names(List.of(id)).values()) {
+            if (cluster.findVolume(name).filter(volume -> volume.id().equals(id)).isPresent()) {
+                cluster.submit(new Command.DeleteVolume(name, true), Answer.Done.class);
+            }
+        }
     }
 
     private RestoreReport report(String target, Optional<SnapshotName> saved) {

@@ -1,10 +1,19 @@
 package io.ashlar.ops.action;
 
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.VolumeSelection;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
 
 /** Sends requests to the metadata group. A rejection is thrown as a {@code StorageException}. */
 public interface MetadataRequests {
@@ -23,6 +32,41 @@ public interface MetadataRequests {
     /** Reads a volume by name for its snapshots, which may have outlived it. */
     default VolumeView volumeOrRetained(String name) {
         return ask(new Query.ShowVolume(name, true), Answer.Volume.class).view();
+    }
+
+    /** Reads a volume's row by name, if it exists. */
+    default Optional<VolumeRow> findVolume(String name) {
+        return ask(new Query.ListVolumes(false, VolumeSelection.named(name)), Answer.Volumes.class)
+                .volumes()
+                .stream()
+                .filter(volume -> volume.name().equals(name))
+                .findFirst();
+    }
+
+    /** Reads the names of a few volumes, and omits those that no longer exist. */
+    default Map<VolumeId, String> names(Collection<VolumeId> volumes) {
+        Map<VolumeId, String> names = new HashMap<>();
+        for (VolumeId id : volumes) {
+            try {
+                names.put(
+                        id,
+                        ask(new Query.ReadVolume(id), Answer.Volume.class).view().volume().name());
+            } catch (StorageException e) {
+                if (e.code() != ErrorCode.NOT_FOUND) {
+                    throw e;
+                }
+            }
+        }
+        return names;
+    }
+
+    /**
+     * Whether the group may run an earlier version, which ignores the settings of a volume that it
+     * does not know. If not, an answer with other settings is that of a repeated request, and the
+     * volume must be left as it is.
+     */
+    default boolean mayIgnoreSettings() {
+        return true;
     }
 
     /** Sends all requests through one open client. */

@@ -17,9 +17,7 @@ import io.ashlar.ops.report.ScheduledBackupsReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Predicate;
 
 /** Sets, lists, removes and runs backup schedules. */
 public final class ScheduledBackups {
@@ -46,12 +44,12 @@ public final class ScheduledBackups {
             LockSupport.parkNanos(backoff.next().toNanos());
             answer = metadata.submit(command);
         }
-        long id = accept(answer).jobs().getFirst().id();
-        return report(Set.of(id)::contains);
+        return report(accept(answer).jobs().subList(0, 1));
     }
 
     public ScheduledBackupsReport list() {
-        return report(_ -> true);
+        Answer.Jobs all = jobs(List.of());
+        return ScheduledBackupsReport.of(Answers.volumePages(metadata).all(false).names(), all);
     }
 
     public DoneReport remove(List<String> volumes, Optional<String> store) {
@@ -67,7 +65,11 @@ public final class ScheduledBackups {
      * @param wait whether to wait until the runs have ended, and to throw if any of them failed
      */
     public ScheduledBackupsReport run(List<String> volumes, Optional<String> store, boolean wait) {
-        List<JobRow> jobs = find(volumes, store, false);
+        return run(find(volumes, store, false), wait);
+    }
+
+    /** Requests a run of each of these schedules. */
+    public ScheduledBackupsReport run(List<JobRow> jobs, boolean wait) {
         if (wait && jobs(List.of()).runners().isEmpty()) {
             throw new StorageException(
                     ErrorCode.UNAVAILABLE,
@@ -81,7 +83,7 @@ public final class ScheduledBackups {
         if (wait) {
             jobs.forEach(this::await);
         }
-        return report(jobs.stream().map(JobRow::id).toList()::contains);
+        return report(jobs);
     }
 
     /** Waits for the end of a run that started after {@code seen} was read. */
@@ -154,11 +156,14 @@ public final class ScheduledBackups {
         return found;
     }
 
-    private ScheduledBackupsReport report(Predicate<Long> shown) {
+    /** Reports the current state of a few schedules. */
+    private ScheduledBackupsReport report(List<JobRow> shown) {
+        List<Long> ids = shown.stream().map(JobRow::id).toList();
         Answer.Jobs all = jobs(List.of());
-        List<JobRow> jobs = all.jobs().stream().filter(job -> shown.test(job.id())).toList();
+        List<JobRow> jobs = all.jobs().stream().filter(job -> ids.contains(job.id())).toList();
         return ScheduledBackupsReport.of(
-                Answers.volumePages(metadata).all(false).names(),
+                MetadataRequests.over(metadata)
+                        .names(jobs.stream().flatMap(job -> job.volumes().stream()).toList()),
                 new Answer.Jobs(jobs, all.runners(), List.of(), all.nowMillis()));
     }
 

@@ -12,11 +12,13 @@ import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.raft.PeerState;
+import io.ashlar.metadata.raft.PeerSurvey;
 import io.ashlar.metadata.raft.Strength;
 import io.ashlar.ops.report.MaintenanceReport;
 import io.ashlar.ops.report.Warning;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -29,6 +31,9 @@ public final class ServerMaintenance {
     /** The most volumes that a message names. */
     private static final int MAX_NAMED = 10;
 
+    /** How long to wait for the metadata peers' states. Only a frozen peer uses all of it. */
+    private static final long PEER_TIMEOUT_SECONDS = 5;
+
     private final MetadataRequests metadata;
     private final ServerId server;
     private final Duration timeout;
@@ -39,6 +44,20 @@ public final class ServerMaintenance {
         this.metadata = metadata;
         this.server = server;
         this.timeout = timeout;
+    }
+
+    /** Waits for a probe of the metadata peers, and returns the states of the group's members. */
+    public static List<PeerState> memberStates(PeerSurvey survey, MetadataRequests metadata) {
+        List<String> members =
+                metadata.ask(new Query.ShowStatus(true), Answer.Status.class).peers();
+        var _ =
+                survey.over()
+                        .completeOnTimeout(false, PEER_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                        .join();
+        return survey.peers().stream()
+                .filter(peer ->
+                        members.stream().anyMatch(name -> name.endsWith("@" + peer.address())))
+                .toList();
     }
 
     /**

@@ -78,6 +78,24 @@ public final class SnapshotCreation {
         }
     }
 
+    /**
+     * Takes snapshots for a request with an idempotency key. It never deletes them, because a
+     * repetition of the request may have reported them as taken.
+     */
+    public SnapshotsReport runRepeatable(List<SnapshotName> names) {
+        List<SnapshotRow> planned = plan(names);
+        try {
+            return awaitTaken(names, planned);
+        } catch (AbortedException e) {
+            throw new StorageException(ErrorCode.CONFLICT, e.getMessage() + "; try again with a new key", e);
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.UNAVAILABLE) {
+                throw e;
+            }
+            throw new StorageException(e.code(), e.getMessage() + "; it may still be taken: repeat the request with its key", e);
+        }
+    }
+
     /** Rolls an attempt back, and returns its failure with the outcome of that. */
     private StorageException rolledBack(
             ErrorCode code, Exception cause, List<SnapshotName> names, List<SnapshotRow> planned) {

@@ -44,19 +44,16 @@ public final class SnapshotSchedules {
 
     public SchedulesReport set(List<String> volumes, Period every, int keep, LocalTime at) {
         Command command = new Command.SetSchedule(volumes, every, at.toSecondOfDay(), keep);
-        return report(cluster.submit(command, Answer.Schedules.class).schedules());
+        List<ScheduleRow> rows = cluster.submit(command, Answer.Schedules.class).schedules();
+        return SchedulesReport.of(cluster.names(rows.getFirst().volumes()), rows, Instant.now());
     }
 
     public SchedulesReport list() {
-        return report(all());
+        return SchedulesReport.of(names(), all(), Instant.now());
     }
 
     private List<ScheduleRow> all() {
         return cluster.ask(new Query.ListSchedules(), Answer.Schedules.class).schedules();
-    }
-
-    private SchedulesReport report(List<ScheduleRow> rows) {
-        return SchedulesReport.of(names(), rows, Instant.now());
     }
 
     private Map<VolumeId, String> names() {

@@ -12,6 +12,7 @@ import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -21,9 +22,16 @@ import java.util.UUID;
 public final class VolumeCreation {
 
     private final MetadataRequests metadata;
+    private final Map<String, String> labels;
 
     public VolumeCreation(MetadataRequests metadata) {
+        this(metadata, Map.of());
+    }
+
+    /** Gives these labels to the volumes that it creates. */
+    public VolumeCreation(MetadataRequests metadata, Map<String, String> labels) {
         this.metadata = metadata;
+        this.labels = labels;
     }
 
     /** Generates a volume key, wrapped by the first master key in the file, if a file is given. */
@@ -49,8 +57,12 @@ public final class VolumeCreation {
             String name, long sizeBytes, long extentBytes, VolumePolicy policy, int blockBytes) {
         Command command =
                 new Command.CreateVolume(
-                        UUID.randomUUID(), name, sizeBytes, extentBytes, policy, blockBytes);
+                                UUID.randomUUID(), name, sizeBytes, extentBytes, policy, blockBytes)
+                        .withLabels(labels);
         VolumeView created = metadata.submit(command, Answer.Volume.class).view();
+        if (!metadata.mayIgnoreSettings()) {
+            return created;
+        }
         if (!created.volume().policy().key().equals(policy.key())) {
             metadata.submit(new Command.DeleteVolume(name, false), Answer.Done.class);
             throw new StorageException(
@@ -76,17 +88,18 @@ public final class VolumeCreation {
             SnapshotName parent, String name, long sizeBytes, VolumePolicy policy) {
         Command command =
                 new Command.CloneSnapshot(
-                        UUID.randomUUID(),
-                        parent.volume(),
-                        parent.snapshot(),
-                        name,
-                        sizeBytes,
-                        policy);
+                                UUID.randomUUID(),
+                                parent.volume(),
+                                parent.snapshot(),
+                                name,
+                                sizeBytes,
+                                policy)
+                        .withLabels(labels);
         return checkRules(metadata.submit(command, Answer.Volume.class).view(), policy);
     }
 
     private VolumeView checkRules(VolumeView created, VolumePolicy requested) {
-        if (!created.volume().policy().sameMirrorRules(requested)) {
+        if (metadata.mayIgnoreSettings() && !created.volume().policy().sameMirrorRules(requested)) {
             metadata.submit(
                     new Command.DeleteVolume(created.volume().name(), false), Answer.Done.class);
             throw VolumePolicyChange.rulesIgnored();

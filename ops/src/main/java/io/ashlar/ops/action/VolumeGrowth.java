@@ -5,7 +5,6 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.report.VolumeReport;
 
 /** Grows a volume and waits until its coordinator serves the new size. */
 public final class VolumeGrowth {
@@ -22,14 +21,13 @@ public final class VolumeGrowth {
      * Grows the volume. If {@code reconnect} is set, it then closes the clients' connections, so
      * that they see the new size when they reconnect.
      */
-    public VolumeReport run(long sizeBytes, boolean reconnect) {
+    public VolumeView run(long sizeBytes, boolean reconnect) {
         VolumeId id = Answers.volume(metadata.ask(new Query.ShowVolume(volume))).volume().id();
         VolumeView grown = Answers.volume(metadata.submit(new Command.GrowVolume(id, sizeBytes)));
-        VolumeReport report =
-                VolumeReport.of(CoordinatorRefresh.await(MetadataRequests.over(metadata), grown));
+        VolumeView served = CoordinatorRefresh.await(MetadataRequests.over(metadata), grown);
         if (reconnect) {
             new ClientReconnect(metadata, volume).run();
         }
-        return report;
+        return served;
     }
 }

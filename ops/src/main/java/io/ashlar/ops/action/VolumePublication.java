@@ -1,5 +1,6 @@
 package io.ashlar.ops.action;
 
+import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
@@ -55,7 +56,8 @@ public final class VolumePublication {
     public String publish(String node, boolean readOnly, boolean shared) {
         Command command = new Command.PublishVolume(volume, node, readOnly, shared);
         VolumeView view = metadata.submit(command, Answer.Volume.class).view();
-        Publication publication = view.volume().publications().of(node).orElseThrow();
+        Publication publication =
+                view.volume().publications().of(node).orElseThrow(() -> unpublishedSince(node));
         if (readOnly) {
             warnIfNotEnforced(node);
         }
@@ -68,13 +70,39 @@ public final class VolumePublication {
             throw new StorageException(
                     ErrorCode.INVALID, "'%s' is an NQN: publish to it with --host".formatted(node));
         }
-        String export = Answers.retryWhileUnavailable(() -> publish(node, readOnly, shared));
-        VolumeView view = enforced(metadata.volume(volume));
-        List<String> uris =
-                Addresses.of(view, servers()).stream()
-                        .map(address -> "nbd://" + address + "/" + export)
+        Answers.retryWhileUnavailable(() -> publish(node, readOnly, shared));
+        return nodes(enforced(metadata.volume(volume))).stream()
+                .filter(report -> report.node().equals(node))
+                .findFirst()
+                .orElseThrow(() -> unpublishedSince(node));
+    }
+
+    /** Lists the publications to NBD clients. A snapshot has none. */
+    public List<NbdExportReport> nodes() {
+        return SnapshotName.of(volume).isPresent() ? List.of() : nodes(metadata.volume(volume));
+    }
+
+    private List<NbdExportReport> nodes(VolumeView view) {
+        List<Publication> rows =
+                view.volume().publications().rows().stream()
+                        .filter(row -> !Publications.isHost(row.node()))
                         .toList();
-        return new NbdExportReport(volume, node, readOnly, export, uris);
+        List<HostPort> addresses = rows.isEmpty() ? List.of() : Addresses.of(view, servers());
+        return rows.stream().map(row -> export(row, addresses)).toList();
+    }
+
+    private NbdExportReport export(Publication row, List<HostPort> addresses) {
+        String export = new PublishedName(volume, row.number()).toString();
+        List<String> uris =
+                addresses.stream().map(address -> "nbd://" + address + "/" + export).toList();
+        return new NbdExportReport(volume, row.node(), row.readOnly(), export, uris);
+    }
+
+    private StorageException unpublishedSince(String node) {
+        return new StorageException(
+                ErrorCode.CONFLICT,
+                "'%s' was published to '%s', and has been unpublished since"
+                        .formatted(volume, node));
     }
 
     /**
@@ -103,11 +131,25 @@ public final class VolumePublication {
         if (SnapshotName.of(volume).isEmpty()) {
             enforced(view);
         }
+        return hosts(view, servers).stream()
+                .filter(report -> report.host().equals(hostNqn))
+                .findFirst()
+                .orElseThrow(() -> unpublishedSince(hostNqn));
+    }
+
+    /** Lists the publications to NVMe hosts. */
+    public List<NvmeReport> hosts() {
+        return hosts(
+                metadata.volumeOrRetained(
+                        SnapshotName.of(volume).map(SnapshotName::volume).orElse(volume)),
+                servers());
+    }
+
+    private List<NvmeReport> hosts(VolumeView view, List<ServerRow> servers) {
         ClusterId cluster = metadata.ask(new Query.ShowStatus(true), Answer.Status.class).cluster();
         return NvmeReport.of(cluster, view, servers).stream()
-                .filter(report -> report.name().equals(volume) && report.host().equals(hostNqn))
-                .findFirst()
-                .orElseThrow();
+                .filter(report -> report.name().equals(volume))
+                .toList();
     }
 
     private List<ServerRow> servers() {
@@ -161,6 +203,21 @@ public final class VolumePublication {
         long number = publications().of(node).map(Publication::number).orElse(0L);
         if (number != 0 || node.isEmpty()) {
             metadata.submit(new Command.UnpublishVolume(volume, node, number), Answer.Volume.class);
+        }
+    }
+
+    /**
+     * Ends a node's publication, if it has one, and returns only when the coordinator refuses the
+     * node's requests.
+     *
+     * @throws StorageException {@code UNAVAILABLE} if the coordinator does not confirm that in time
+     */
+    public void fence(String node) {
+        VolumeView view =
+                metadata.submit(new Command.UnpublishVolume(volume, node, 0), Answer.Volume.class)
+                        .view();
+        if (SnapshotName.of(volume).isEmpty()) {
+            enforced(view);
         }
     }
 

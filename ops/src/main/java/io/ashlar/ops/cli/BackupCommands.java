@@ -31,6 +31,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
@@ -222,7 +223,8 @@ final class BackupCommands {
                                     to.orElse(backup.volume()),
                                     Optional.of(guards.policy()).filter(_ -> overwrite),
                                     policy,
-                                    blockSize);
+                                    blockSize,
+                                    Map.of());
                 },
                 report ->
                         Optional.of(

@@ -10,6 +10,9 @@ import io.ashlar.metadata.api.Command.CreateVolume;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.action.StoreLocation;
+import io.ashlar.ops.api.ApiServer;
+import io.ashlar.ops.api.resource.ApiSettings;
 import io.ashlar.ops.cli.session.DevClusters;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.daemon.Daemon;
@@ -18,9 +21,11 @@ import io.ashlar.ops.runner.Runner;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -33,10 +38,12 @@ import picocli.CommandLine.Option;
         name = "dev",
         description =
                 "Runs a development cluster in one process: three metadata peers, "
-                        + "three servers and a backup runner.")
+                        + "three servers, a backup runner and the API.")
 final class DevCommand implements Runnable {
 
     private static final VolumePolicy POLICY = new VolumePolicy(EmbeddedCluster.MEMBERS, 1);
+
+    private static final int API_PORT = 281;
 
     private final Session session;
     private final DevClusters devClusters;
@@ -61,7 +68,7 @@ final class DevCommand implements Runnable {
             paramLabel = "PORT",
             defaultValue = "10600",
             description =
-                    "The start of the port range. The NVMe ports start at PORT+151, and the NBD ports at PORT+201 "
+                    "The start of the port range. The NVMe ports start at PORT+151, the NBD ports at PORT+201, and the API is at PORT+281 "
                             + "(default: ${DEFAULT-VALUE}).")
     private int basePort;
 
@@ -96,6 +103,7 @@ final class DevCommand implements Runnable {
         }
         Runner runner = Runner.start("dev", cluster.group(), Optional.empty());
         welcome(cluster, System.nanoTime() - startNanos);
+        Optional<ApiServer> api = startApi(cluster);
         Closeable registration = register(cluster);
         Daemon.serve(
                 "the embedded cluster",
@@ -103,9 +111,32 @@ final class DevCommand implements Runnable {
                 () -> {
                     try (cluster;
                             runner) {
+                        api.ifPresent(ApiServer::close);
                         registration.close();
                     }
                 });
+    }
+
+    /** A failure is not fatal, because the cluster works without the API. */
+    private Optional<ApiServer> startApi(EmbeddedCluster cluster) {
+        try {
+            Path backups = Files.createDirectories(directory.resolve("backups"));
+            Map<String, String> stores = Map.of("local", StoreLocation.absolute(backups));
+            ApiServer api =
+                    ApiServer.start(
+                            new HostPort("127.0.0.1", basePort + API_PORT),
+                            Optional.empty(),
+                            new ApiSettings(Optional.empty(), stores, Optional.empty()),
+                            cluster.group(),
+                            Optional.empty());
+            out.printf(
+                    "The API and the console are at %s/; 'ashlar token create' makes a token.%n",
+                    api.url());
+            return Optional.of(api);
+        } catch (IOException | StorageException | IllegalArgumentException e) {
+            out.println("The API is not started: " + Reason.of(e));
+            return Optional.empty();
+        }
     }
 
     /**

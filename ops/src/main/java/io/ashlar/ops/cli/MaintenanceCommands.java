@@ -2,19 +2,13 @@ package io.ashlar.ops.cli;
 
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.MaintenanceWindow.Check;
-import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.metadata.raft.PeerSurvey;
-import io.ashlar.ops.action.Answers;
 import io.ashlar.ops.action.MetadataRequests;
 import io.ashlar.ops.action.ServerMaintenance;
 import io.ashlar.ops.cli.session.Session;
 import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -24,9 +18,6 @@ import picocli.CommandLine.Parameters;
         name = "maintenance",
         description = "Prepares a server for a reboot, and returns it to service afterwards.")
 final class MaintenanceCommands {
-    /** How long to wait for the metadata peers' states. Only a frozen peer uses all of it. */
-    private static final long PEER_TIMEOUT_SECONDS = 5;
-
     private final Session session;
 
     MaintenanceCommands(Session session) {
@@ -69,30 +60,13 @@ final class MaintenanceCommands {
         session.print(
                 session.withClient(
                         survey,
-                        metadata -> {
-                            List<String> members =
-                                    Answers.expect(
-                                                    metadata.ask(new Query.ShowStatus(true)),
-                                                    Answer.Status.class)
-                                            .peers();
-                            return maintenance(metadata, server, timeout)
-                                    .enter(
-                                            Duration.ofSeconds(duration.seconds()),
-                                            check,
-                                            states(survey, members));
-                        }));
-    }
-
-    /** Returns the states of the group's members, which have the form {@code id@host:port}. */
-    private static List<PeerState> states(PeerSurvey survey, List<String> members) {
-        var _ =
-                survey.over()
-                        .completeOnTimeout(false, PEER_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                        .join();
-        return survey.peers().stream()
-                .filter(peer ->
-                        members.stream().anyMatch(name -> name.endsWith("@" + peer.address())))
-                .toList();
+                        metadata ->
+                                maintenance(metadata, server, timeout)
+                                        .enter(
+                                                Duration.ofSeconds(duration.seconds()),
+                                                check,
+                                                ServerMaintenance.memberStates(
+                                                        survey, MetadataRequests.over(metadata)))));
     }
 
     @Command(

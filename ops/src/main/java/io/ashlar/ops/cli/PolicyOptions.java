@@ -1,13 +1,10 @@
 package io.ashlar.ops.cli;
 
 import io.ashlar.common.config.ByteSize;
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
-import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
-import java.time.Duration;
+import io.ashlar.ops.action.Arguments;
+import io.ashlar.ops.action.PolicyChange;
 import java.util.Optional;
-import java.util.function.Supplier;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -57,37 +54,25 @@ final class PolicyOptions {
 
     /** Returns {@code current} with the given options applied. */
     VolumePolicy of(VolumePolicy current) {
-        VolumeLimits limits = current.limits();
-        VolumePolicy changed =
-                checked(() ->
-                        new VolumePolicy(
-                                mirrors.orElse(current.mirrors()),
-                                minInSync.orElse(current.minInSync()),
-                                new VolumeLimits(
-                                        iops.orElse(limits.iops()),
-                                        bandwidth
-                                                .map(ByteSize::bytes)
-                                                .orElse(limits.bytesPerSecond()),
-                                        burst.map(Duration::ofSeconds).orElse(limits.burst())),
-                                current.key()));
-        return rules.of(changed, current);
+        return new PolicyChange(
+                        mirrors,
+                        minInSync,
+                        rules.minCopies,
+                        rules.deviceClass,
+                        rules.strictZones,
+                        iops,
+                        bandwidth.map(ByteSize::bytes),
+                        burst)
+                .applyTo(current);
     }
 
     /** Returns the default policy with {@code count} mirrors. */
     static VolumePolicy mirrors(int count) {
-        return checked(() -> new VolumePolicy(count, 1));
+        return Arguments.checked(() -> new VolumePolicy(count, 1));
     }
 
     /** Returns {@code from} with {@code count} mirrors, and lower minimums if necessary. */
     static VolumePolicy mirrors(int count, VolumePolicy from) {
-        return checked(() -> from.withMirrors(count));
-    }
-
-    static VolumePolicy checked(Supplier<VolumePolicy> policy) {
-        try {
-            return policy.get();
-        } catch (IllegalArgumentException | ArithmeticException e) {
-            throw new StorageException(ErrorCode.INVALID, String.valueOf(e.getMessage()), e);
-        }
+        return Arguments.checked(() -> from.withMirrors(count));
     }
 }

@@ -1,6 +1,6 @@
 package io.ashlar.ops.cli;
 
-import io.ashlar.ops.backup.BackupKey;
+import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.backup.Backups;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -34,11 +34,6 @@ final class StoreOptions {
 
     /** Opens the store, runs {@code work} and closes the store. */
     <R> R use(Consumer<String> warnings, Function<Backups, R> work) {
-        Optional<BackupKey> secret = key.map(BackupKey::read);
-        try (Backups backups = Backups.open(location, secret)) {
-            R result = work.apply(backups.warningTo(warnings));
-            secret.ifPresent(used -> used.warnings().forEach(warnings));
-            return result;
-        }
+        return new BackupStoreAccess(location, key).use(warnings, work);
     }
 }

@@ -64,6 +64,7 @@ final class Subcommands {
         all.put("events", () -> new EventsCommand(session));
         all.put("top", () -> new TopCommand(session));
         all.put("console", () -> new ConsoleCommand(session));
+        all.put("api", () -> new ApiCommand(session));
         all.put("csi", () -> new CsiCommand(session));
         all.put("device", () -> new DeviceCommands(session));
         all.put("mirror", () -> new MirrorCommands(session));

@@ -25,6 +25,7 @@ import io.ashlar.ops.action.DeletedSnapshots;
 import io.ashlar.ops.action.KeyRewrap;
 import io.ashlar.ops.action.MetadataRequests;
 import io.ashlar.ops.action.OverwriteGuard;
+import io.ashlar.ops.action.PolicyChange;
 import io.ashlar.ops.action.VolumeCreation;
 import io.ashlar.ops.action.VolumeDeletion;
 import io.ashlar.ops.action.VolumeFlatten;
@@ -68,8 +69,6 @@ import picocli.CommandLine.Parameters;
 /** {@code ashlar volume}: the subcommands for volumes. */
 @Command(name = "volume", description = "Creates, lists, changes and deletes volumes.")
 final class VolumeCommands {
-
-    private static final VolumePolicy DEFAULT_POLICY = new VolumePolicy(3, 1);
 
     private final Session session;
     private final PrintWriter progress;
@@ -116,7 +115,7 @@ final class VolumeCommands {
                                             + "volume's key.")
                     Optional<Path> masterKey) {
         Optional<WrappedKey> key = VolumeCreation.newKey(masterKey);
-        VolumePolicy wanted = policy.of(DEFAULT_POLICY).withKey(key);
+        VolumePolicy wanted = policy.of(PolicyChange.DEFAULT).withKey(key);
         VolumeView created =
                 new VolumeCreation(session)
                         .create(name, size.bytes(), extentSize.bytes(), wanted, blockBytes);
@@ -279,8 +278,9 @@ final class VolumeCommands {
             @Option(names = "--reconnect", description = "Runs 'volume reconnect' afterwards.")
                     boolean reconnect) {
         session.print(
-                session.withClient(
-                        metadata -> new VolumeGrowth(metadata, name).run(size.bytes(), reconnect)));
+                session.withClient(metadata ->
+                        VolumeReport.of(
+                                new VolumeGrowth(metadata, name).run(size.bytes(), reconnect))));
     }
 
     @Command(
@@ -293,8 +293,10 @@ final class VolumeCommands {
             })
     void set(@Parameters(paramLabel = "NAME") String name, @Mixin PolicyOptions policy) {
         session.print(
-                session.withClient(
-                        metadata -> new VolumePolicyChange(metadata, name).run(policy::of)));
+                session.withClient(metadata ->
+                        VolumeReport.of(
+                                new VolumePolicyChange(MetadataRequests.over(metadata), name)
+                                        .run(policy::of))));
     }
 
     @Command(

@@ -3,6 +3,7 @@ package io.ashlar.ops.csi;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
+import io.ashlar.ops.action.FreeCapacity;
 import io.ashlar.ops.csi.message.Capability;
 import io.ashlar.ops.csi.message.Volume.Range;
 import java.util.List;
@@ -12,7 +13,7 @@ final class Sizes {
 
     private static final long MIB = 1L << 20;
     private static final long DEFAULT_SIZE = 1L << 30;
-    static final long MAX_SIZE = 64L << 40;
+    private static final long MAX_SIZE = FreeCapacity.MAX_VOLUME_BYTES;
 
     /** The minimum for ext4 with a journal. */
     private static final long MIN_SIZE = 16 * MIB;

@@ -14,6 +14,8 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.action.FreeCapacity;
+import io.ashlar.ops.action.MetadataRequests;
 import io.ashlar.ops.action.VolumeCreation;
 import io.ashlar.ops.action.VolumePolicyChange;
 import io.ashlar.ops.csi.message.Capability;
@@ -261,7 +263,7 @@ final class Volumes {
                 () -> {
                     cluster.access()
                             .withClient(metadata ->
-                                    new VolumePolicyChange(metadata, name)
+                                    new VolumePolicyChange(MetadataRequests.over(metadata), name)
                                             .run(policy ->
                                                     StorageClass.modified(
                                                             policy, wanted.mutable())));

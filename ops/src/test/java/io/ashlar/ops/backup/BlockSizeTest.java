@@ -90,7 +90,8 @@ class BlockSizeTest {
                         _ -> {});
         Optional<OverwritePolicy> overwrite = Optional.of(new OverwritePolicy(true, false));
         return assertThrows(
-                StorageException.class, () -> restore.toVolume("db", overwrite, POLICY, blockSize));
+                StorageException.class,
+                () -> restore.toVolume("db", overwrite, POLICY, blockSize, Map.of()));
     }
 
     @Test

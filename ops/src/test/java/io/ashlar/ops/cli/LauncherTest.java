@@ -113,7 +113,7 @@ class LauncherTest {
             }
         }
         List<List<String>> daemons =
-                List.of(List.of("metadata"), List.of("server"), List.of("runner"));
+                List.of(List.of("metadata"), List.of("server"), List.of("runner"), List.of("api"));
         List<List<String>> commands = commands(ashlar(), List.of());
         assertTrue(commands.containsAll(daemons), commands::toString);
 

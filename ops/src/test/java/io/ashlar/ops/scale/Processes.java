@@ -139,7 +139,7 @@ record Processes(String script, Path directory) {
         return process.info().totalCpuDuration().orElseThrow().toMillis() / 1e3;
     }
 
-    private static long status(ProcessHandle process, String field) {
+    static long status(ProcessHandle process, String field) {
         return Long.parseLong(
                 lines(Path.of("/proc/" + process.pid() + "/status"), field)
                         .getFirst()
@@ -151,7 +151,7 @@ record Processes(String script, Path directory) {
         return lines(directory.resolve(name).resolve("log"), text);
     }
 
-    private static List<String> lines(Path file, String text) {
+    static List<String> lines(Path file, String text) {
         try (Stream<String> lines = Files.lines(file)) {
             return lines.filter(line -> line.contains(text)).toList();
         } catch (IOException e) {

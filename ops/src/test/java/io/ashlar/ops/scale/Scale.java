@@ -24,6 +24,7 @@ public final class Scale {
                 String[] words = step.split(":", -1);
                 switch (words[0]) {
                     case "create" -> group.create(number(words, 1, 10_000), number(words, 2, 1));
+                    case "api" -> new ApiSteps(group).run(number(words, 1, 100_000));
                     case "rest" -> group.rest(number(words, 1, 20));
                     case "ask" -> group.ask();
                     case "failover" -> group.failover();

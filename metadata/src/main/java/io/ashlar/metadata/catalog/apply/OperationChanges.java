@@ -31,7 +31,7 @@ final class OperationChanges {
                                         && before.attempt() == row.attempt() - 1
                                         && OperationRule.mayRestart(before, now))
                         .orElse(row.attempt() == 1);
-        if (!isNext || OperationRule.isBusy(tables, row.token(), now)) {
+        if (!isNext || OperationRule.isBusy(tables, row.token(), now) || OperationRule.isInUse(tables, row.volume(), now)) {
             return new Stale("operation " + row.id() + " or another one started meanwhile");
         }
         tables.operations().put(e.operation().key(), e.operation());
@@ -56,7 +56,7 @@ final class OperationChanges {
     }
 
     static ApplyResult updated(Tables tables, Event.OperationUpdated e) {
-        Optional<StoredOperation> found = OperationRule.running(tables, e.attempt());
+        Optional<StoredOperation> found = OperationRule.running(tables, e.attempt(), e.atMillis());
         if (found.isEmpty()) {
             return new Stale(e.attempt() + " has ended");
         }
@@ -64,7 +64,7 @@ final class OperationChanges {
                 found.get()
                         .row()
                         .updated(e.state(), e.progress(), e.result(), e.error(), e.atMillis());
-        tables.operations().put(found.get().key(), new StoredOperation(row, found.get().starter()));
+        tables.operations().put(found.get().key(), found.get().with(row));
         return new Applied(new Answer.Done());
     }
 

@@ -85,7 +85,7 @@ final class TokenChanges {
                         .flatMap(key -> tables.receipts().get(new TokenKey(token.id(), key.id())))
                         .isEmpty()
                 && e.attempt()
-                        .map(attempt -> OperationRule.running(tables, attempt).isPresent())
+                        .map(attempt -> OperationRule.mayWork(tables, attempt, e.atMillis()))
                         .orElse(true)
                 && e.volumes().stream().allMatch(volume -> TokenRule.covers(tables, token, volume))
                 && QuotaRule.excess(tables, token, e.change()).isEmpty();

@@ -45,6 +45,7 @@ final class NamingPlans {
             return unchanged(tables, volume.id());
         }
         VolumePlans.checkName("volume", c.newName());
+ OperationPlans.checkNoJob(tables, c.name(), leader.clockMillis());
         if (!volume.answersTo(c.newName())) {
             VolumePlans.checkUnused(tables, c.newName());
         }

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.rules;
 
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.OperationAttempt;
 import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.StoredOperation;
@@ -31,11 +32,43 @@ public final class OperationRule {
                 .flatMap(token -> tables.operations().get(new TokenKey(token, id)));
     }
 
-    /** Returns the operation if this attempt of it is running. */
-    public static Optional<StoredOperation> running(TablesView tables, OperationAttempt attempt) {
+    /**
+     * Returns the operation if this attempt of it is running. An attempt that counts as interrupted
+     * never runs again, because users may have acted on that.
+     */
+    public static Optional<StoredOperation> running(TablesView tables, OperationAttempt attempt, long nowMillis) {
         return find(tables, attempt.operation())
                 .filter(found -> found.row().attempt() == attempt.attempt())
-                .filter(found -> found.row().state() == OperationRow.State.RUNNING);
+                .filter(found -> isActive(found.row(), nowMillis));
+    }
+
+    /** Whether this attempt is running, and no other volume has taken its volume's name. */
+    public static boolean mayWork(TablesView tables, OperationAttempt attempt, long nowMillis) {
+        return running(tables, attempt, nowMillis).filter(found -> !isReplaced(tables, found)).isPresent();
+    }
+
+    /** Whether another volume has taken the name of the operation's volume. */
+    public static boolean isReplaced(TablesView tables, StoredOperation operation) {
+        long now = volumeId(tables, operation.row().volume());
+        return operation.volumeId() != 0 && now != 0 && now != operation.volumeId();
+    }
+
+    /** Returns the id of the volume with this name, or 0. */
+    public static long volumeId(TablesView tables, String name) {
+        return tables.names().get(name).map(VolumeId::value).orElse(0L);
+    }
+
+    /** Whether an operation of any token is working on the volume with this name. */
+    public static boolean isInUse(TablesView tables, String volume, long nowMillis) {
+        List<OperationRow> found = new ArrayList<>();
+        if (!volume.isEmpty()) {
+            tables.operations().scan((_, stored) -> {
+                if (stored.row().volume().equals(volume) && isActive(stored.row(), nowMillis)) {
+                    found.add(stored.row());
+                }
+            });
+        }
+        return !found.isEmpty();
     }
 
     /** Returns the stored operations of a token. */

@@ -1,4 +1,4 @@
-package io.ashlar.ops.csi;
+package io.ashlar.ops.action;
 
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
@@ -22,15 +22,18 @@ import java.util.stream.IntStream;
  * @param availableBytes the total size of the volumes that fit without overcommitting a device
  * @param largestBytes the size of the largest volume within the devices' overcommit limit
  */
-record FreeCapacity(long availableBytes, long largestBytes) {
+public record FreeCapacity(long availableBytes, long largestBytes) {
 
-    static final FreeCapacity NONE = new FreeCapacity(0, 0);
+    public static final FreeCapacity NONE = new FreeCapacity(0, 0);
+
+    /** The size of the largest volume that the metadata group accepts. */
+    public static final long MAX_VOLUME_BYTES = 64L << 40;
 
     private static final long MIB = 1 << 20;
     private static final long EXTENT = VolumePolicy.DEFAULT_EXTENT;
 
     /** Computes it from a detailed list of servers. */
-    static FreeCapacity of(Answer.Servers servers, VolumePolicy policy) {
+    public static FreeCapacity of(Answer.Servers servers, VolumePolicy policy) {
         Map<ServerId, String> domains = new HashMap<>();
         servers.servers().stream()
                 .filter(ServerRow::inService)
@@ -72,7 +75,7 @@ record FreeCapacity(long availableBytes, long largestBytes) {
         long largest = Math.max(oneExtent, mirrored(wholeExtents.values(), mirrors) * EXTENT);
         return new FreeCapacity(
                 mirrored(unallocated.values(), mirrors),
-                Math.min(Sizes.MAX_SIZE, largest / MIB * MIB));
+                Math.min(MAX_VOLUME_BYTES, largest / MIB * MIB));
     }
 
     private static boolean accepts(DeviceRow device, VolumePolicy policy) {

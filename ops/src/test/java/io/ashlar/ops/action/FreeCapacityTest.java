@@ -1,4 +1,4 @@
-package io.ashlar.ops.csi;
+package io.ashlar.ops.action;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;

@@ -1,0 +1,130 @@
+package io.ashlar.ops.api;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.config.ServerCertificate;
+import io.ashlar.common.config.TlsFiles;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.metrics.Metrics;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.raft.MetadataGroup;
+import io.ashlar.metadata.raft.PeerState;
+import io.ashlar.metadata.raft.RaftMetadataClient;
+import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.action.MetadataRequests;
+import io.ashlar.ops.action.ServerMaintenance;
+import io.ashlar.ops.api.http.HttpLimits;
+import io.ashlar.ops.api.http.HttpListener;
+import io.ashlar.ops.api.resource.ApiSettings;
+import io.ashlar.ops.api.resource.JobRunner;
+import io.ashlar.ops.api.resource.Routes;
+import io.ashlar.ops.api.route.TokenClient;
+import io.ashlar.ops.console.ClusterWatch;
+import io.ashlar.ops.console.ConsoleSite;
+import io.ashlar.ops.explain.GroupWatch;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** One instance of the management API. */
+public final class ApiServer implements AutoCloseable {
+
+    private static final int MAX_IN_FLIGHT = 256;
+    private static final int MAX_IN_FLIGHT_PER_TOKEN = 128;
+
+    /**
+     * The instance's way to the cluster.
+     *
+     * @param client the metadata client, which the instance closes
+     * @param probePeers probes the metadata peers, and blocks until they have answered
+     * @param knownPeers returns the last known states of the peers at once
+     */
+    record Backend(
+            MetadataClient client,
+            Optional<TlsFiles> tls,
+            Supplier<List<PeerState>> probePeers,
+            Supplier<List<PeerState>> knownPeers) {}
+
+    private final MetadataClient client;
+    private final JobRunner jobs;
+    private final HttpListener listener;
+    private final Metrics metrics = new Metrics();
+
+    ApiServer(
+            HostPort listen,
+            Optional<ServerCertificate> certificate,
+            ApiSettings settings,
+            Backend backend) {
+        this.client = backend.client;
+        this.jobs = new JobRunner(client);
+        TokenCache tokens =
+                new TokenCache(
+                        () ->
+                                Answers.expect(
+                                        client.ask(new Query.ListTokens()), Answer.Tokens.class),
+                        System::nanoTime,
+                        Thread::startVirtualThread);
+        Dispatcher dispatcher =
+                new Dispatcher(
+                        Routes.byTag(settings, jobs, backend.probePeers),
+                        new ConsoleMount(
+                                new ConsoleSite(new ClusterWatch(client, backend.knownPeers))),
+                        tokens,
+                        new Admission(MAX_IN_FLIGHT, MAX_IN_FLIGHT_PER_TOKEN),
+                        token -> new TokenClient(client, backend.tls, token),
+                        metrics.registry());
+        try {
+            this.listener =
+                    new HttpListener(listen, certificate, HttpLimits.DEFAULT, dispatcher::handle);
+        } catch (StorageException e) {
+            client.close();
+            throw e;
+        }
+        metrics.registry().registerGauge("api.connections", listener::connections);
+        metrics.registry().registerGauge("api.jobs", jobs::running);
+    }
+
+    /**
+     * Starts an instance. It listens even while the metadata group is down.
+     *
+     * @param certificate the certificate for HTTPS, which any address but loopback needs
+     * @param tls the certificates for connections to the cluster
+     */
+    public static ApiServer start(
+            HostPort listen,
+            Optional<ServerCertificate> certificate,
+            ApiSettings settings,
+            List<HostPort> peers,
+            Optional<TlsFiles> tls) {
+        MetadataClient client =
+                new RaftMetadataClient(peers, RaftMetadataClient.DEFAULT_LIMIT, tls);
+        MetadataGroup group = new MetadataGroup(peers, tls);
+        Supplier<List<PeerState>> probe =
+                () -> ServerMaintenance.memberStates(group.survey(), MetadataRequests.over(client));
+        return new ApiServer(
+                listen,
+                certificate,
+                settings,
+                new Backend(client, tls, probe, new GroupWatch(group)::peers));
+    }
+
+    /** The base URL, without a final slash. */
+    public String url() {
+        return listener.url();
+    }
+
+    /** Exports the metrics through JMX. */
+    public void exportMetrics() {
+        metrics.export();
+    }
+
+    @Override
+    public void close() {
+        try (client;
+                metrics;
+                jobs) {
+            listener.close();
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package io.ashlar.ops.api;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.ops.api.http.Request;
+import io.ashlar.ops.api.http.Response;
+import io.ashlar.ops.api.route.Access;
+import io.ashlar.ops.console.ConsoleSite;
+import io.ashlar.ops.console.Content;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Optional;
+
+/** Serves the web console under {@code /console/}. Its files are public, but its data is not. */
+final class ConsoleMount {
+
+    private static final String ROOT = "/console";
+
+    private final ConsoleSite site;
+
+    ConsoleMount(ConsoleSite site) {
+        this.site = site;
+    }
+
+    /** Whether a request is for one of the console's files or for its data. */
+    static boolean covers(Request request) {
+        return request.method().equals("GET") && request.path().startsWith(ROOT + "/");
+    }
+
+    /** Returns the response to a request that needs no token, if it is one for the console. */
+    Optional<Response> file(Request request) {
+        if (request.path().equals("/") || request.path().equals(ROOT)) {
+            return Optional.of(
+                    new Response(302, Map.of("Location", "console/"), ByteBuffer.allocate(0)));
+        }
+        return covers(request)
+                ? site.file(inside(request)).map(content -> response(request, content))
+                : Optional.empty();
+    }
+
+    Response data(Request request, TokenRow token) {
+        Access.READ_CLUSTER.check(token);
+        return site.data(inside(request))
+                .map(content ->
+                        response(request, content).with(Map.of("Cache-Control", "no-store")))
+                .orElseThrow(() -> new StorageException(ErrorCode.NOT_FOUND, "not found"));
+    }
+
+    private static String inside(Request request) {
+        return request.path().substring(ROOT.length());
+    }
+
+    private static Response response(Request request, Content content) {
+        boolean zipped =
+                request.header("Accept-Encoding").filter(all -> all.contains("gzip")).isPresent();
+        Response response =
+                request.header("If-None-Match").filter(content.tag()::equals).isPresent()
+                        ? new Response(304, Map.of(), ByteBuffer.allocate(0))
+                        : Response.of(200, content.type(), content.bytes(zipped))
+                                .with(zipped ? Map.of("Content-Encoding", "gzip") : Map.of());
+        return response.with(ConsoleSite.HEADERS)
+                .with(Map.of("ETag", content.tag(), "Vary", "Accept-Encoding"));
+    }
+}

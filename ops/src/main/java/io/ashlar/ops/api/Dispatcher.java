@@ -1,0 +1,140 @@
+package io.ashlar.ops.api;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.codahale.metrics.Meter;
+import com.codahale.metrics.MetricRegistry;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.ops.action.Tokens;
+import io.ashlar.ops.api.http.HttpRefusal;
+import io.ashlar.ops.api.http.Problem;
+import io.ashlar.ops.api.http.Request;
+import io.ashlar.ops.api.http.Responder;
+import io.ashlar.ops.api.http.Response;
+import io.ashlar.ops.api.route.Bodies;
+import io.ashlar.ops.api.route.Caller;
+import io.ashlar.ops.api.route.OpenApi;
+import io.ashlar.ops.api.route.Route;
+import io.ashlar.ops.api.route.Router;
+import io.ashlar.ops.api.route.TokenClient;
+import io.ashlar.ops.report.Json;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Authenticates each request, passes it to its route or to the console, and turns failures into
+ * problem documents. It logs no part of a request. Thread-safe.
+ */
+final class Dispatcher {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
+    private static final Pattern BEARER = Pattern.compile("(?i)bearer +(\\S+)");
+
+    private final Map<String, byte[]> publicJson;
+    private final Router router;
+    private final ConsoleMount console;
+    private final TokenCache tokens;
+    private final Admission admission;
+    private final Function<TokenRow, TokenClient> clients;
+    private final Meter requests;
+    private final Meter unauthenticated;
+    private final Meter failures;
+
+    Dispatcher(
+            Map<String, List<Route>> routes,
+            ConsoleMount console,
+            TokenCache tokens,
+            Admission admission,
+            Function<TokenRow, TokenClient> clients,
+            MetricRegistry metrics) {
+        this.publicJson =
+                Map.of(
+                        "/healthz", "{}".getBytes(UTF_8),
+                        "/openapi.json", (Json.text(OpenApi.of(routes)) + "\n").getBytes(UTF_8));
+        this.router = new Router(routes.values().stream().flatMap(List::stream).toList());
+        this.console = console;
+        this.tokens = tokens;
+        this.admission = admission;
+        this.clients = clients;
+        this.requests = metrics.meter("api.requests");
+        this.unauthenticated = metrics.meter("api.unauthenticated");
+        this.failures = metrics.meter("api.failures");
+        metrics.registerGauge("api.in_flight", admission::inFlight);
+    }
+
+    void handle(Request request, Responder out) {
+        requests.mark();
+        try {
+            withoutToken(request).ifPresentOrElse(out::send, () -> withToken(request, out));
+        } catch (HttpRefusal refusal) {
+            refuse(out, refusal.response());
+        } catch (StorageException e) {
+            refuse(out, Problem.of(e.code(), String.valueOf(e.getMessage())).response());
+        } catch (RuntimeException e) {
+            LOG.error("a request failed with an internal error", e);
+            refuse(
+                    out,
+                    Problem.of(ErrorCode.IO, "internal error: see the log of the API instance")
+                            .response());
+        }
+    }
+
+    private void refuse(Responder out, Response response) {
+        if (response.status() == 401) {
+            unauthenticated.mark();
+        } else if (response.status() >= 500) {
+            failures.mark();
+        }
+        out.send(response);
+    }
+
+    private Optional<Response> withoutToken(Request request) {
+        if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(publicJson.get(request.path()))
+                .map(json -> Response.of(200, Bodies.MEDIA_TYPE, json))
+                .or(() -> console.file(request));
+    }
+
+    private void withToken(Request request, Responder out) {
+        Matcher bearer = BEARER.matcher(request.header("Authorization").orElse(""));
+        if (!bearer.matches()) {
+            throw new HttpRefusal(
+                    401,
+                    ErrorCode.DENIED,
+                    "send a token in the header 'Authorization: Bearer TOKEN'; 'ashlar token create' makes one");
+        }
+        String hash = Tokens.hash(bearer.group(1));
+        TokenRow token =
+                tokens.find(hash)
+                        .orElseThrow(() ->
+                                new HttpRefusal(
+                                        401,
+                                        ErrorCode.DENIED,
+                                        "the token is unknown, revoked or expired"));
+        admission.run(
+                token,
+                () -> {
+                    if (ConsoleMount.covers(request)) {
+                        out.send(console.data(request, token));
+                    } else {
+                        router.serve(
+                                request,
+                                new Caller(
+                                        token,
+                                        clients.apply(token),
+                                        () -> tokens.find(hash).isPresent()),
+                                out);
+                    }
+                });
+    }
+}

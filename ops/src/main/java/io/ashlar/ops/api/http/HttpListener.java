@@ -1,0 +1,162 @@
+package io.ashlar.ops.api.http;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.config.ServerCertificate;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.Reason;
+import io.ashlar.common.error.StorageException;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import javax.net.ssl.SSLException;
+
+/** Listens for HTTP or HTTPS on one event loop, and handles each request on a virtual thread. */
+public final class HttpListener implements AutoCloseable {
+
+    private static final Duration DRAIN_TIME = Duration.ofSeconds(2);
+
+    private final EventLoopGroup loop =
+            new MultiThreadIoEventLoopGroup(
+                    1, new DefaultThreadFactory("api"), NioIoHandler.newFactory());
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final Optional<SslContext> tls;
+    private final HttpLimits limits;
+    private final BiConsumer<Request, Responder> handler;
+    private final ConnectionTable table;
+    private final Channel listener;
+    private final HostPort address;
+
+    /**
+     * Starts listening.
+     *
+     * @param handler answers a request; it may block
+     * @throws StorageException {@code INVALID} if the address is not loopback and there is no
+     *     certificate; {@code IN_USE} if the address cannot be bound
+     */
+    public HttpListener(
+            HostPort listen,
+            Optional<ServerCertificate> certificate,
+            HttpLimits limits,
+            BiConsumer<Request, Responder> handler) {
+        this.limits = limits;
+        this.handler = handler;
+        this.table = new ConnectionTable(limits.connections());
+        try {
+            this.tls = certificate.map(HttpListener::context);
+            this.listener = bind(listen);
+        } catch (StorageException e) {
+            var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+            throw e;
+        }
+        this.address =
+                new HostPort(
+                        listen.host(), ((InetSocketAddress) listener.localAddress()).getPort());
+    }
+
+    private static SslContext context(ServerCertificate certificate) {
+        try {
+            return SslContextBuilder.forServer(certificate.keyManager())
+                    .protocols("TLSv1.3", "TLSv1.2")
+                    .sessionCacheSize(1024)
+                    .build();
+        } catch (SSLException e) {
+            throw new StorageException(
+                    ErrorCode.INVALID, "cannot use " + certificate + ": " + Reason.of(e), e);
+        }
+    }
+
+    private Channel bind(HostPort listen) {
+        // Check the resolved address, because a name such as localhost.example can be any address.
+        InetSocketAddress resolved = listen.resolve();
+        if (tls.isEmpty()
+                && !resolved.isUnresolved()
+                && !resolved.getAddress().isLoopbackAddress()) {
+            throw new StorageException(
+                    ErrorCode.INVALID,
+                    "tokens would cross the network to %s unencrypted: add --https-certificate and --https-key, or listen on 127.0.0.1"
+                            .formatted(listen));
+        }
+        ChannelFuture bound =
+                new ServerBootstrap()
+                        .group(loop)
+                        .channel(NioServerSocketChannel.class)
+                        .childHandler(
+                                new ChannelInitializer<>() {
+                                    @Override
+                                    protected void initChannel(Channel channel) {
+                                        accept(channel);
+                                    }
+                                })
+                        .bind(resolved)
+                        .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            throw new StorageException(
+                    ErrorCode.IN_USE,
+                    "cannot listen on %s (%s): give --listen another address"
+                            .formatted(listen, Reason.of(bound.cause())),
+                    bound.cause());
+        }
+        return bound.channel();
+    }
+
+    private void accept(Channel channel) {
+        HttpConnection connection = new HttpConnection(channel, limits, table, threads, handler);
+        tls.ifPresent(context -> channel.pipeline().addLast(context.newHandler(channel.alloc())));
+        channel.pipeline()
+                .addLast(
+                        new ChannelInboundHandlerAdapter() {
+                            @Override
+                            public void channelRead(ChannelHandlerContext context, Object bytes) {
+                                connection.bytesArrived();
+                                context.fireChannelRead(bytes);
+                            }
+                        },
+                        new HttpServerCodec(
+                                new HttpDecoderConfig()
+                                        .setMaxInitialLineLength(limits.headerBytes())
+                                        .setMaxHeaderSize(limits.headerBytes())),
+                        connection);
+    }
+
+    /** The base URL, without a final slash. */
+    public String url() {
+        return (tls.isPresent() ? "https://" : "http://") + address;
+    }
+
+    /** The number of open connections. */
+    public int connections() {
+        return table.size();
+    }
+
+    /** Stops listening, gives the requests in flight two seconds, and closes all connections. */
+    @Override
+    public void close() {
+        listener.close().awaitUninterruptibly();
+        threads.shutdown();
+        try {
+            boolean _ = threads.awaitTermination(DRAIN_TIME.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+    }
+}

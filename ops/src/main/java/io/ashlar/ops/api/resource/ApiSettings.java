@@ -1,0 +1,53 @@
+package io.ashlar.ops.api.resource;
+
+import io.ashlar.common.crypt.WrappedKey;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.ops.action.VolumeCreation;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/**
+ * The files and backup stores that the operator has given to an API instance. Callers can name none
+ * of their own, so a token gives no access to the instance's files or network.
+ *
+ * @param masterKey the master key file, for new encrypted volumes
+ * @param stores the canonical locations of the backup stores, by name
+ * @param backupKey the file with the key that encrypts all backups
+ */
+public record ApiSettings(
+        Optional<Path> masterKey, Map<String, String> stores, Optional<Path> backupKey) {
+
+    /** Copies the map. */
+    public ApiSettings {
+        stores = Map.copyOf(stores);
+    }
+
+    /** Generates the key of a new volume, if it is to be encrypted. */
+    Optional<WrappedKey> newKey(boolean encrypted) {
+        if (encrypted && masterKey.isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.LOCKED,
+                    "this API instance cannot create encrypted volumes: start it with --master-key FILE");
+        }
+        return VolumeCreation.newKey(masterKey.filter(_ -> encrypted));
+    }
+
+    String location(String store) {
+        return Optional.ofNullable(stores.get(store))
+                .orElseThrow(() ->
+                        new StorageException(
+                                ErrorCode.NOT_FOUND,
+                                "there is no backup store '%s'; the stores are %s"
+                                        .formatted(store, new TreeSet<>(stores.keySet()))));
+    }
+
+    Optional<String> storeAt(String location) {
+        return stores.keySet().stream()
+                .filter(name -> location.equals(stores.get(name)))
+                .sorted()
+                .findFirst();
+    }
+}

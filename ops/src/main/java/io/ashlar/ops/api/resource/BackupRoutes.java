@@ -1,0 +1,258 @@
+package io.ashlar.ops.api.resource;
+
+import static io.ashlar.ops.api.route.Access.CHANGE_VOLUMES;
+import static io.ashlar.ops.api.route.Access.READ;
+
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.SnapshotName;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.ops.action.BackupChecks;
+import io.ashlar.ops.action.BackupCreation;
+import io.ashlar.ops.action.BackupRestore;
+import io.ashlar.ops.action.BackupStoreAccess;
+import io.ashlar.ops.action.RepeatableRestore;
+import io.ashlar.ops.api.route.Call;
+import io.ashlar.ops.api.route.Page;
+import io.ashlar.ops.api.route.Route;
+import io.ashlar.ops.backup.Backup;
+import io.ashlar.ops.backup.Backups;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+
+/** The routes that make, list, verify, restore and delete backups in the configured stores. */
+final class BackupRoutes {
+
+    private static final String ALL = "/v1/backup-stores/{store}/volumes/{volume}/backups";
+    private static final String ONE = ALL + "/{backup}";
+
+    record BackupStore(String name) {}
+
+    record StoredBackup(
+            String name,
+            @JsonPropertyDescription(
+                            "Whether its description cannot be read. It then has no other fields.")
+                    boolean damaged,
+            @JsonPropertyDescription("The time of its snapshot.") Optional<String> at,
+            @JsonPropertyDescription("The size of the volume.") Optional<Long> size,
+            @JsonPropertyDescription("The bytes that are not zeros.") Optional<Long> data,
+            @JsonPropertyDescription(
+                            "The id of the volume, which tells apart volumes that have had one name.")
+                    Optional<Long> volumeId) {
+
+        static StoredBackup of(Backup backup) {
+            return new StoredBackup(
+                    backup.name(),
+                    false,
+                    Optional.of(Instant.ofEpochMilli(backup.atMillis()).toString()),
+                    Optional.of(backup.size()),
+                    Optional.of(backup.data()),
+                    Optional.of(backup.volumeId()));
+        }
+
+        static StoredBackup of(Backups.Unreadable root) {
+            return new StoredBackup(
+                    root.name(),
+                    true,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty());
+        }
+    }
+
+    record NewBackup(
+            @JsonPropertyDescription(
+                            "The snapshot to back up. By default, the volume's current content.")
+                    Optional<String> snapshot,
+            @JsonPropertyDescription("Shares no data with earlier backups.")
+                    Optional<Boolean> full) {}
+
+    record Restore(
+            @JsonPropertyDescription("The volume to write.") String to,
+            @JsonPropertyDescription(
+                            "Replaces the content of an existing volume, which is kept in a snapshot.")
+                    Optional<Boolean> overwrite,
+            Optional<Policy> policy) {}
+
+    private final ApiSettings settings;
+    private final JobRunner jobs;
+
+    BackupRoutes(ApiSettings settings, JobRunner jobs) {
+        this.settings = settings;
+        this.jobs = jobs;
+    }
+
+    List<Route> routes() {
+        return List.of(
+                Route.of(
+                                "GET /v1/backup-stores",
+                                "listBackupStores",
+                                READ,
+                                "Lists the backup stores of this API instance.")
+                        .lists(
+                                BackupStore.class,
+                                call ->
+                                        call.paging()
+                                                .of(
+                                                        settings.stores().keySet().stream()
+                                                                .map(BackupStore::new)
+                                                                .toList(),
+                                                        BackupStore::name)),
+                Route.of(
+                                "GET " + ALL,
+                                "listBackups",
+                                READ,
+                                "Lists the backups of a volume by name. The volume need not exist.")
+                        .lists(StoredBackup.class, this::list),
+                Route.of(
+                                "POST " + ALL,
+                                "createBackup",
+                                CHANGE_VOLUMES,
+                                "Backs up a volume or one of its snapshots.")
+                        .answers(202, NewBackup.class, Job.class, this::create),
+                Route.of(
+                                "DELETE " + ONE,
+                                "deleteBackup",
+                                CHANGE_VOLUMES,
+                                "Deletes a backup, and frees its space.")
+                        .answers(202, Job.class, this::delete),
+                Route.of(
+                                "POST " + ONE + "/verify",
+                                "verifyBackup",
+                                CHANGE_VOLUMES,
+                                "Reads a backup completely. The job fails if it is damaged.")
+                        .answers(202, Job.class, this::verify),
+                Route.of(
+                                "POST " + ONE + "/restore",
+                                "restoreBackup",
+                                CHANGE_VOLUMES,
+                                "Writes a backup to a new volume, or over an existing one.")
+                        .answers(202, Restore.class, Job.class, this::restore));
+    }
+
+    private BackupStoreAccess store(Call call) {
+        return new BackupStoreAccess(settings.location(call.path("store")), settings.backupKey());
+    }
+
+    private static SnapshotName name(Call call) {
+        return new SnapshotName(call.volume(), Call.name("backup", call.path("backup")));
+    }
+
+    private Page<StoredBackup> list(Call call) {
+        Backups.Listing found =
+                store(call).use(_ -> {}, backups -> backups.listing(Optional.of(call.volume())));
+        List<StoredBackup> all =
+                Stream.concat(
+                                found.backups().stream().map(StoredBackup::of),
+                                found.unreadable().stream().map(StoredBackup::of))
+                        .toList();
+        return call.paging().of(all, StoredBackup::name);
+    }
+
+    /** Starts a job on the request's store. Each attempt takes over the lock of earlier ones. */
+    private Job start(Call call, String volume, BiFunction<RunningJob, Backups, JobResult> work) {
+        BackupStoreAccess store = store(call);
+        return jobs.startCopy(
+                call, volume, job -> store.use(job::warn, backups -> work.apply(job, backups.forJob(job.cluster().clusterId() + "-" + job.id(), job.attempt()))));
+    }
+
+    private Job create(Call call, NewBackup wanted) {
+        String volume = call.volume();
+        String location = store(call).location();
+        Optional<String> snapshot = wanted.snapshot.map(name -> Call.name("snapshot", name));
+        boolean full = wanted.full.orElse(false);
+        return start(
+                call,
+                volume,
+                (job, backups) -> {
+                    BackupCreation creation =
+                            new BackupCreation(
+                                    job.cluster(), location, () -> job, job::warn, job::warn);
+                    String name =
+                            Backups.nameAt(job.createdAt())
+                                    + "-"
+                                    + job.id().toString().substring(0, 8);
+                    Backup made =
+                            snapshot.isPresent()
+                                    ? creation.createOnce(
+                                            backups, new SnapshotName(volume, snapshot.get()), full)
+                                    : creation.createOnce(backups, volume, name, full);
+                    return JobResult.backedUp(made.name(), made.sent());
+                });
+    }
+
+    private Job delete(Call call) {
+        SnapshotName name = name(call);
+        return start(call, name.volume(), (job, backups) -> {
+            if (job.attempt() > 1 && !existedAt(job.createdAt(), backups, name)) {
+                return JobResult.NONE;
+            }
+            // The store knows no tokens, so this command checks the token and records the event.
+            job.cluster().submit(new Command.RecordRequest(name.volume(), "backup " + name + " is being deleted"), Answer.Done.class);
+            return JobResult.ofBytes(backups.delete(name.volume(), name.snapshot()).bytes());
+        });
+    }
+
+    /** Whether the backup exists, and is not a later one of the same name. */
+    private static boolean existedAt(Instant time, Backups backups, SnapshotName name) {
+        Backups.Listing all = backups.listing(Optional.of(name.volume()));
+        return all.unreadable().stream().anyMatch(root -> root.name().equals(name.snapshot()))
+                || all.backups().stream().anyMatch(backup -> backup.name().equals(name.snapshot()) && backup.atMillis() <= time.toEpochMilli());
+    }
+
+    private Job verify(Call call) {
+        SnapshotName name = name(call);
+        return start(
+                call,
+                name.volume(),
+                (_, backups) -> {
+                    List<String> damage =
+                            new BackupChecks(backups)
+                                    .verify(Optional.of(name.toString()))
+                                    .getFirst()
+                                    .damage();
+                    if (!damage.isEmpty()) {
+                        throw new StorageException(
+                                ErrorCode.CORRUPT,
+                                "backup '%s' is damaged: %s"
+                                        .formatted(name, String.join("; ", damage)));
+                    }
+                    return JobResult.NONE;
+                });
+    }
+
+    private Job restore(Call call, Restore wanted) {
+        SnapshotName name = name(call);
+        String to = call.volume(wanted.to);
+        VolumePolicy policy = Policy.ofNewVolume(wanted.policy);
+        return start(
+                call,
+                to,
+                (job, backups) -> {
+                    Backup backup = backups.find(name.volume(), Optional.of(name.snapshot()));
+                    BackupRestore restore =
+                            new BackupRestore(
+                                    job.cluster(),
+                                    backups,
+                                    backup,
+                                    false,
+                                    () -> job,
+                                    job::warn,
+                                    job::warn);
+                    Optional<String> kept =
+                            new RepeatableRestore(job.cluster(), restore, job.id())
+                                    .run(
+                                            to,
+                                            wanted.overwrite.orElse(false),
+                                            policy.withKey(settings.newKey(backup.encrypted())));
+                    return JobResult.overwritten(backup.data(), kept);
+                });
+    }
+}

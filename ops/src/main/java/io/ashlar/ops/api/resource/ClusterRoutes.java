@@ -1,0 +1,131 @@
+package io.ashlar.ops.api.resource;
+
+import static io.ashlar.ops.api.route.Access.READ;
+import static io.ashlar.ops.api.route.Access.READ_CLUSTER;
+
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.DeviceState;
+import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.ops.action.FreeCapacity;
+import io.ashlar.ops.action.PolicyChange;
+import io.ashlar.ops.api.route.Call;
+import io.ashlar.ops.api.route.Route;
+import io.ashlar.ops.report.StatusReport;
+import io.ashlar.ops.report.Warning;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** The routes that describe the cluster as a whole, and the caller's token. */
+final class ClusterRoutes {
+
+    record Cluster(
+            String id,
+            @JsonPropertyDescription("The bytes of all online devices.") long rawCapacity,
+            @JsonPropertyDescription(
+                            "The total size of the new volumes with three mirrors that fit without overcommitting.")
+                    long available,
+            @JsonPropertyDescription(
+                            "The size of the largest volume with three mirrors that can be created.")
+                    long largestVolume) {}
+
+    record Health(
+            @JsonPropertyDescription("Whether there are no problems.") boolean healthy,
+            @JsonPropertyDescription("The leader of the metadata group.") String leader,
+            int servers,
+            int serversAlive,
+            int volumes,
+            int volumesDegraded,
+            List<Warning> problems) {}
+
+    record Token(
+            String name,
+            @JsonPropertyDescription("`viewer`, `volumes` or `admin`.") String role,
+            @JsonPropertyDescription("The token sees only volumes whose names start with this.")
+                    String prefix,
+            String expires,
+            @JsonPropertyDescription("The limit on the total size of those volumes.")
+                    Optional<Long> quotaBytes,
+            @JsonPropertyDescription("The limit on their number.") Optional<Long> quotaVolumes,
+            long usedBytes,
+            long usedVolumes) {}
+
+    private ClusterRoutes() {}
+
+    static List<Route> routes() {
+        return List.of(
+                Route.of(
+                                "GET /v1/cluster",
+                                "getCluster",
+                                READ,
+                                "Shows the cluster's id and capacity.")
+                        .answers(200, Cluster.class, ClusterRoutes::cluster),
+                Route.of(
+                                "GET /v1/health",
+                                "getHealth",
+                                READ_CLUSTER,
+                                "Shows the cluster's health and problems.")
+                        .answers(200, Health.class, ClusterRoutes::health),
+                Route.of(
+                                "GET /v1/token",
+                                "getToken",
+                                READ,
+                                "Shows the caller's token, with the use of its quota.")
+                        .answers(200, Token.class, ClusterRoutes::token));
+    }
+
+    private static Cluster cluster(Call call) {
+        Answer.Servers servers =
+                call.cluster().ask(new Query.ListServers(true), Answer.Servers.class);
+        FreeCapacity free = FreeCapacity.of(servers, PolicyChange.DEFAULT);
+        return new Cluster(
+                call.cluster().clusterId().toString(),
+                servers.devices().stream()
+                        .filter(device -> device.state() == DeviceState.ONLINE)
+                        .mapToLong(DeviceRow::capacityBytes)
+                        .sum(),
+                free.availableBytes(),
+                free.largestBytes());
+    }
+
+    private static Health health(Call call) {
+        StatusReport status =
+                StatusReport.of(call.cluster().ask(new Query.ShowStatus(), Answer.Status.class));
+        return new Health(
+                status.problems().isEmpty()
+                        && status.volumesDegraded() == 0
+                        && status.serversAlive() == status.servers(),
+                status.leader(),
+                status.servers(),
+                status.serversAlive(),
+                status.volumes(),
+                status.volumesDegraded(),
+                status.problems());
+    }
+
+    private static Token token(Call call) {
+        TokenRow token = call.token();
+        Answer.Tokens all = call.cluster().ask(new Query.ListTokens(), Answer.Tokens.class);
+        int index = all.tokens().indexOf(token);
+        if (index < 0) {
+            throw new StorageException(ErrorCode.DENIED, "the token was revoked");
+        }
+        Quota used = all.usage().get(index);
+        return new Token(
+                token.name(),
+                token.role().name().toLowerCase(Locale.ROOT),
+                token.prefix(),
+                Instant.ofEpochMilli(token.expiresAtMillis()).toString(),
+                Optional.of(token.quota().bytes()).filter(limit -> limit > 0),
+                Optional.of(token.quota().volumes()).filter(limit -> limit > 0),
+                used.bytes(),
+                used.volumes());
+    }
+}

@@ -1,0 +1,122 @@
+package io.ashlar.ops.api.resource;
+
+import static io.ashlar.ops.api.route.Access.READ;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.ops.api.http.Responder;
+import io.ashlar.ops.api.route.Bodies;
+import io.ashlar.ops.api.route.Call;
+import io.ashlar.ops.api.route.Page;
+import io.ashlar.ops.api.route.Paging;
+import io.ashlar.ops.api.route.Parameter;
+import io.ashlar.ops.api.route.Route;
+import io.ashlar.ops.report.EventsReport.Event;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** The routes that read the cluster's event log, in pages or as a stream. */
+final class EventRoutes {
+
+    private static final int READ_AT_ONCE = 1000;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+    /** An idle stream sends a comment after this many polls, to keep proxies from closing it. */
+    private static final int POLLS_PER_COMMENT = 10;
+
+    private static final Parameter VOLUME =
+            Parameter.text("volume", "Shows only events about this volume.");
+    private static final Parameter AFTER =
+            Parameter.text(
+                    "after",
+                    "Starts after the event with this number, as the header `Last-Event-ID` does. By default, only new events are sent.");
+
+    private EventRoutes() {}
+
+    static List<Route> routes() {
+        return List.of(
+                Route.of(
+                                "GET /v1/events",
+                                "listEvents",
+                                READ,
+                                "Lists the cluster's recent events, oldest first.")
+                        .with(VOLUME)
+                        .lists(Event.class, EventRoutes::list),
+                Route.of(
+                                "GET /v1/events/stream",
+                                "streamEvents",
+                                READ,
+                                "Sends events as they occur, as server-sent events. Each has its number as `id`, and an Event as `data`.")
+                        .with(VOLUME, AFTER)
+                        .streams(EventRoutes::open));
+    }
+
+    private static Answer.News read(Call call, long from) {
+        return call.cluster().ask(new Query.ReadNews(from, READ_AT_ONCE), Answer.News.class);
+    }
+
+    private static Function<Answer.News, List<Event>> selection(Call call) {
+        Optional<String> volume = call.text(VOLUME).map(call::volume);
+        return news ->
+                news.rows().stream()
+                        .filter(row -> volume.stream().allMatch(row.volume()::equals))
+                        .flatMap(row -> EventVisibility.of(row, call.token()).stream())
+                        .map(Event::of)
+                        .toList();
+    }
+
+    private static Page<Event> list(Call call) {
+        Paging paging = call.paging();
+        Function<Answer.News, List<Event>> selection = selection(call);
+        Answer.News news = read(call, paging.afterNumber() + 1);
+        Page<Event> page = paging.of(selection.apply(news), event -> Paging.key(event.number()));
+        return page.next().isEmpty() && news.rows().size() == READ_AT_ONCE
+                ? Paging.page(page.items(), Paging.key(news.rows().getLast().number()))
+                : page;
+    }
+
+    private static Consumer<Responder> open(Call call) {
+        Function<Answer.News, List<Event>> selection = selection(call);
+        Optional<String> after = call.header("Last-Event-ID").or(() -> call.text(AFTER));
+        if (after.filter(number -> !number.matches("\\d{1,18}")).isPresent()) {
+            throw new StorageException(
+                    ErrorCode.INVALID, "'after' and Last-Event-ID must be an event's number");
+        }
+        long first =
+                after.map(number -> Long.parseLong(number) + 1)
+                        .orElseGet(() -> read(call, -1).next());
+        return out -> follow(call, selection, first, out);
+    }
+
+    /** Sends events until the client leaves or its token ends. */
+    private static void follow(
+            Call call, Function<Answer.News, List<Event>> selection, long first, Responder out) {
+        long next = first;
+        for (int polls = 0; call.isTokenValid(); polls++) {
+            Answer.News news = read(call, next);
+            String text =
+                    selection.apply(news).stream()
+                            .map(event ->
+                                    "id: "
+                                            + event.number()
+                                            + "\ndata: "
+                                            + Bodies.write(event)
+                                            + "\n\n")
+                            .collect(Collectors.joining());
+            if (!out.write(text.isEmpty() && polls % POLLS_PER_COMMENT == 0 ? ":\n\n" : text)) {
+                return;
+            }
+            next = news.next();
+            if (news.rows().size() < READ_AT_ONCE) {
+                LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            }
+        }
+    }
+}

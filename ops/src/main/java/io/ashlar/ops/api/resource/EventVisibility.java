@@ -1,0 +1,50 @@
+package io.ashlar.ops.api.resource;
+
+import io.ashlar.metadata.model.NewsRow;
+import io.ashlar.metadata.model.TokenRow;
+import java.util.Optional;
+
+/**
+ * Decides what a token with a prefix sees of a cluster event. Free text may name other volumes, so
+ * only the kinds that are listed here are shown, and some of them without their text.
+ */
+final class EventVisibility {
+
+    private static final String HIDDEN = "(hidden from this token)";
+
+    private EventVisibility() {}
+
+    static Optional<NewsRow> of(NewsRow row, TokenRow token) {
+        if (token.prefix().isEmpty()) {
+            return Optional.of(row);
+        }
+        if (!row.volume().startsWith(token.prefix())) {
+            return Optional.empty();
+        }
+        return switch (row.kind()) {
+            case VOLUME_CREATED, VOLUME_GROWN, VOLUME_DELETED, VOLUME_TAKEN_OVER, WRITES_LOST ->
+                    Optional.of(row);
+            case MIRROR_LEFT, MIRROR_RETURNED, MIRROR_MOVED, MOVE_CANCELLED -> Optional.of(row);
+            case SNAPSHOT_DELETED, SNAPSHOT_GAVE_WAY, API_REQUEST -> Optional.of(row);
+            case SNAPSHOT_FAILED, SCHEDULE_FAILED, OVERRIDDEN -> withoutText(row);
+            case BACKUP_SCHEDULED, BACKUP_UNSCHEDULED, BACKUP_FAILED, BACKUP_RECOVERED ->
+                    withoutText(row);
+            case VOLUME_RENAMED ->
+                    row.text().startsWith(token.prefix()) ? Optional.of(row) : withoutText(row);
+            default -> Optional.empty();
+        };
+    }
+
+    private static Optional<NewsRow> withoutText(NewsRow row) {
+        return Optional.of(
+                new NewsRow(
+                        row.number(),
+                        row.atMillis(),
+                        row.kind(),
+                        row.volume(),
+                        row.server(),
+                        row.other(),
+                        row.count(),
+                        HIDDEN));
+    }
+}

@@ -1,0 +1,64 @@
+package io.ashlar.ops.api.resource;
+
+import static io.ashlar.ops.api.route.Access.READ;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.OperationRow;
+import io.ashlar.ops.action.Arguments;
+import io.ashlar.ops.api.route.Call;
+import io.ashlar.ops.api.route.Page;
+import io.ashlar.ops.api.route.Paging;
+import io.ashlar.ops.api.route.Route;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/** The routes that show jobs. A token with a prefix sees only the jobs that it has started. */
+final class JobRoutes {
+
+    private JobRoutes() {}
+
+    static List<Route> routes() {
+        return List.of(
+                Route.of(
+                                "GET /v1/jobs",
+                                "listJobs",
+                                READ,
+                                "Lists the jobs of the last 24 hours, oldest first.")
+                        .lists(Job.class, JobRoutes::list),
+                Route.of("GET /v1/jobs/{job}", "getJob", READ, "Shows a job.")
+                        .answers(200, Job.class, JobRoutes::show));
+    }
+
+    private static Optional<Job> visible(Call call, OperationRow row, long nowMillis) {
+        return Optional.of(row)
+                .filter(_ -> call.token().prefix().isEmpty() || row.token() == call.token().id())
+                .map(_ -> Job.of(row, nowMillis));
+    }
+
+    private static Page<Job> list(Call call) {
+        Answer.Operations all =
+                call.cluster()
+                        .ask(new Query.ListOperations(Optional.empty(), call.token().prefix().isEmpty() ? 0 : call.token().id()), Answer.Operations.class);
+        return call.paging()
+                .of(
+                        all.operations(),
+                        row -> Paging.key(row.createdAtMillis()) + row.id(),
+                        row -> visible(call, row, all.nowMillis()));
+    }
+
+    private static Job show(Call call) {
+        UUID id = Arguments.checked(() -> UUID.fromString(call.path("job")));
+        Answer.Operations found =
+                call.cluster()
+                        .ask(new Query.ListOperations(Optional.of(id)), Answer.Operations.class);
+        return found.operations().stream()
+                .findFirst()
+                .flatMap(row -> visible(call, row, found.nowMillis()))
+                .orElseThrow(
+                        () -> new StorageException(ErrorCode.NOT_FOUND, "there is no job " + id));
+    }
+}

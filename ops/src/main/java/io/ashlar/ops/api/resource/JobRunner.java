@@ -1,0 +1,179 @@
+package io.ashlar.ops.api.resource;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.model.OperationRow;
+import io.ashlar.metadata.model.RequestKey;
+import io.ashlar.ops.api.http.HttpRefusal;
+import io.ashlar.ops.api.route.Call;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the jobs that this instance has accepted, each on a virtual thread. Their state is in the
+ * mapping tables, so any instance can show them, and can start one again if this instance dies.
+ */
+public final class JobRunner implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);
+
+    private static final int MAX_JOBS = 64;
+    private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(3);
+    private static final Duration CLEANUP_TIME = Duration.ofSeconds(2);
+
+    private final MetadataClient group;
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final Semaphore slots = new Semaphore(MAX_JOBS);
+
+    /** Copies run one at a time, which bounds their memory. */
+    private final Semaphore copySlot = new Semaphore(1, true);
+
+    /** The caller closes the client, after this runner. */
+    public JobRunner(MetadataClient group) {
+        this.group = group;
+    }
+
+    /** The number of jobs that run here, or wait for their turn. */
+    public int running() {
+        return MAX_JOBS - slots.availablePermits();
+    }
+
+    /** Starts a job that copies data. It waits for the copies that were accepted before it. */
+    Job startCopy(Call call, String volume, Function<RunningJob, JobResult> work) {
+        return start(
+                call,
+                volume,
+                job -> {
+                    try {
+                        copySlot.acquire();
+                    } catch (InterruptedException e) {
+                        throw new StorageException(
+                                ErrorCode.UNAVAILABLE, "the job was stopped before its turn", e);
+                    }
+                    try {
+ job.renew(); // checks that the name still means the same volume
+ return work.apply(job); } finally { copySlot.release();
+                    }
+                });
+    }
+
+    /**
+     * Starts a job, unless the request is a repetition and its job is running or has succeeded.
+     *
+     * @param volume the volume that the job changes; empty if there is none
+     */
+    Job start(Call call, String volume, Function<RunningJob, JobResult> work) {
+        if (!slots.tryAcquire()) {
+            throw HttpRefusal.tooMany(
+                    "this API instance runs its maximum of " + MAX_JOBS + " jobs");
+        }
+        boolean started = false;
+        try {
+            RequestKey key = call.key().orElseGet(() -> new RequestKey(UUID.randomUUID(), 0));
+            Command command =
+                    new Command.StartOperation(
+                            key.id(),
+                            key.fingerprint(),
+                            call.operationId(),
+                            volume,
+                            UUID.randomUUID());
+            long requestedAt = System.nanoTime();
+            Answer.Operations answer =
+                    call.clusterWithoutKey().submit(command, Answer.Operations.class);
+            OperationRow row = answer.operations().getFirst();
+            if (answer.started()) {
+                RunningJob job =
+                        new RunningJob(
+                                group,
+                                call.clusterWithoutKey(),
+                                row,
+                                System::nanoTime,
+                                requestedAt);
+                threads.execute(() -> supervise(job, work));
+                started = true;
+            }
+            return Job.of(row, answer.nowMillis());
+        } finally {
+            if (!started) {
+                slots.release();
+            }
+        }
+    }
+
+    /** Runs the work on another thread, and renews the job until that has ended. */
+    private void supervise(RunningJob job, Function<RunningJob, JobResult> work) {
+        FutureTask<JobResult> task = new FutureTask<>(() -> work.apply(job));
+        Thread.startVirtualThread(task);
+        try {
+            try {
+                job.succeed(await(job, task));
+            } catch (ExecutionException e) {
+                job.fail(failure(job, Objects.requireNonNullElse(e.getCause(), e)));
+            }
+        } catch (StorageException e) {
+            LOG.warn("job {} has ended without recording its result: {}", job.id(), e.getMessage());
+        } catch (InterruptedException _) {
+            LOG.info("job {} is interrupted, because this instance stops", job.id());
+        } finally {
+            task.cancel(true);
+            slots.release();
+        }
+    }
+
+    private static JobResult await(RunningJob job, Future<JobResult> task)
+            throws ExecutionException, InterruptedException {
+        while (true) {
+            try {
+                return task.get(RENEWAL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+            } catch (TimeoutException _) {
+                renew(job);
+            }
+        }
+    }
+
+    private static void renew(RunningJob job) {
+        try {
+            job.renew();
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.UNAVAILABLE || job.isOverdue()) {
+                throw e;
+            }
+        }
+    }
+
+    private static StorageException failure(RunningJob job, Throwable cause) {
+        if (cause instanceof StorageException known) {
+            return known;
+        }
+        LOG.error("job {} failed with an internal error", job.id(), cause);
+        return new StorageException(
+                ErrorCode.IO, "internal error: see the log of the API instance", cause);
+    }
+
+    /** Gives running jobs two seconds to finish or clean up, and then interrupts them. */
+    @Override
+    public void close() {
+        threads.shutdown();
+        try {
+            boolean _ = threads.awaitTermination(CLEANUP_TIME.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        threads.shutdownNow();
+    }
+}

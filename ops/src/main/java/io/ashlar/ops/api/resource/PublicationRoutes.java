@@ -1,0 +1,123 @@
+package io.ashlar.ops.api.resource;
+
+import static io.ashlar.ops.api.route.Access.CHANGE_VOLUMES;
+import static io.ashlar.ops.api.route.Access.READ;
+
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.ashlar.metadata.model.Publications;
+import io.ashlar.ops.action.VolumePublication;
+import io.ashlar.ops.api.route.Call;
+import io.ashlar.ops.api.route.Page;
+import io.ashlar.ops.api.route.Parameter;
+import io.ashlar.ops.api.route.Route;
+import io.ashlar.ops.report.NbdExportReport;
+import io.ashlar.ops.report.NvmeReport;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The routes that grant and revoke the access of NVMe hosts and NBD clients. */
+final class PublicationRoutes {
+
+    private static final String ALL = "/v1/volumes/{volume}/publications";
+    private static final Parameter SNAPSHOT =
+            Parameter.text("snapshot", "Means this snapshot instead of the volume.");
+
+    record NewPublication(
+            @JsonPropertyDescription(
+                            "An NVMe host's NQN, which starts with `nqn.`, or any other name for an NBD client.")
+                    String node,
+            Optional<Boolean> readOnly,
+            @JsonPropertyDescription("Allows further publications that are also shared.")
+                    Optional<Boolean> shared) {}
+
+    /** A publication has the field for its node's protocol. */
+    record Publication(
+            String node, boolean readOnly, Optional<NvmeTarget> nvme, Optional<NbdTarget> nbd) {
+
+        static Publication of(NvmeReport host) {
+            NvmeTarget target =
+                    new NvmeTarget(host.subsystem(), host.uuid(), host.device(), host.addresses());
+            return new Publication(
+                    host.host(), host.readOnly(), Optional.of(target), Optional.empty());
+        }
+
+        static Publication of(NbdExportReport node) {
+            return new Publication(
+                    node.node(),
+                    node.readOnly(),
+                    Optional.empty(),
+                    Optional.of(new NbdTarget(node.export(), node.uris())));
+        }
+    }
+
+    record NvmeTarget(
+            @JsonPropertyDescription("The subsystem's NQN.") String subsystem,
+            @JsonPropertyDescription("The namespace's UUID.") String uuid,
+            @JsonPropertyDescription("The disk's stable path on a Linux host.") String device,
+            @JsonPropertyDescription("The `host:port` of each path, best first.")
+                    List<String> addresses) {}
+
+    record NbdTarget(
+            @JsonPropertyDescription("The export name, which is different for each publication.")
+                    String export,
+            List<String> uris) {}
+
+    private PublicationRoutes() {}
+
+    static List<Route> routes() {
+        return List.of(
+                Route.of(
+                                "GET " + ALL,
+                                "listPublications",
+                                READ,
+                                "Lists the nodes that may use a volume.")
+                        .with(SNAPSHOT)
+                        .lists(Publication.class, PublicationRoutes::list),
+                Route.of(
+                                "POST " + ALL,
+                                "publishVolume",
+                                CHANGE_VOLUMES,
+                                "Grants a node access to a volume. Afterwards only the nodes to which it is published may use it.")
+                        .with(SNAPSHOT)
+                        .answers(
+                                201,
+                                NewPublication.class,
+                                Publication.class,
+                                PublicationRoutes::publish),
+                Route.of(
+                                "DELETE " + ALL + "/{node}",
+                                "unpublishVolume",
+                                CHANGE_VOLUMES,
+                                "Revokes a node's access, if it has any. It answers when the node is fenced.")
+                        .with(SNAPSHOT)
+                        .performs(call -> target(call).fence(call.path("node"))));
+    }
+
+    private static VolumePublication target(Call call) {
+        return new VolumePublication(
+                call.cluster(),
+                call.volume()
+                        + call.text(SNAPSHOT)
+                                .map(name -> "@" + Call.name("snapshot", name))
+                                .orElse(""));
+    }
+
+    private static Page<Publication> list(Call call) {
+        VolumePublication target = target(call);
+        List<Publication> all =
+                Stream.concat(
+                                target.hosts().stream().map(Publication::of),
+                                target.nodes().stream().map(Publication::of))
+                        .toList();
+        return call.paging().of(all, Publication::node);
+    }
+
+    private static Publication publish(Call call, NewPublication wanted) {
+        boolean readOnly = wanted.readOnly.orElse(false);
+        boolean shared = wanted.shared.orElse(false);
+        return Publications.isHost(wanted.node)
+                ? Publication.of(target(call).publishToHost(wanted.node, readOnly, shared))
+                : Publication.of(target(call).publishToNode(wanted.node, readOnly, shared));
+    }
+}

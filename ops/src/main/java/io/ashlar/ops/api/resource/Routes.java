@@ -1,0 +1,34 @@
+package io.ashlar.ops.api.resource;
+
+import io.ashlar.metadata.raft.PeerState;
+import io.ashlar.ops.api.route.Route;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** Lists all routes of the API. */
+public final class Routes {
+
+    private Routes() {}
+
+    /**
+     * Returns the routes by the tags under which OpenAPI groups them.
+     *
+     * @param peers probes the metadata peers, and blocks until they have answered
+     */
+    public static Map<String, List<Route>> byTag(
+            ApiSettings settings, JobRunner jobs, Supplier<List<PeerState>> peers) {
+        Map<String, List<Route>> routes = new LinkedHashMap<>();
+        routes.put("cluster", ClusterRoutes.routes());
+        routes.put("volumes", new VolumeRoutes(settings, jobs).routes());
+        routes.put("snapshots", new SnapshotRoutes(jobs).routes());
+        routes.put("publications", PublicationRoutes.routes());
+        routes.put("backups", new BackupRoutes(settings, jobs).routes());
+        routes.put("schedules", new ScheduleRoutes(settings, jobs).routes());
+        routes.put("servers", new ServerRoutes(jobs, peers).routes());
+        routes.put("events", EventRoutes.routes());
+        routes.put("jobs", JobRoutes.routes());
+        return routes;
+    }
+}

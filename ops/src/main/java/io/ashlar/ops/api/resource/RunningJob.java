@@ -1,0 +1,148 @@
+package io.ashlar.ops.api.resource;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.model.OperationAttempt;
+import io.ashlar.metadata.model.OperationRow;
+import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.action.Progress;
+import io.ashlar.ops.api.route.Bodies;
+import io.ashlar.ops.api.route.TokenClient;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.function.LongSupplier;
+
+/**
+ * One attempt at a job. It must renew the job's row to keep working: once it counts as interrupted,
+ * the metadata group refuses it for good. Thread-safe.
+ */
+final class RunningJob implements Progress {
+
+    /** How long a renewal proves that this attempt is the current one. */
+    private static final Duration TRUSTED = OperationRow.TIMEOUT.dividedBy(3);
+
+    /** An attempt that cannot renew for this long must stop, before it is shown as interrupted. */
+    private static final Duration OVERDUE = OperationRow.TIMEOUT.dividedBy(2);
+
+    /** These limits keep a result within the size that the mapping tables accept. */
+    private static final int MAX_WARNINGS = 5;
+
+    private static final int MAX_WARNING_LENGTH = 400;
+    private static final int MAX_ERROR_LENGTH = 4000;
+
+    private final MetadataClient group;
+    private final OperationRow row;
+    private final OperationAttempt attempt;
+    private final TokenClient cluster;
+    private final LongSupplier clock;
+    private final Set<String> warnings = new CopyOnWriteArraySet<>();
+    private volatile double fraction;
+    private volatile long confirmedAtNanos;
+
+    /**
+     * Represents the attempt that the metadata group has just started.
+     *
+     * @param requestedAtNanos the value of {@code clock} before that was requested
+     */
+    RunningJob(
+            MetadataClient group,
+            TokenClient caller,
+            OperationRow row,
+            LongSupplier clock,
+            long requestedAtNanos) {
+        this.group = group;
+        this.row = row;
+        this.attempt = new OperationAttempt(row.id(), row.attempt());
+        this.cluster = caller.forAttempt(attempt, this::confirm);
+        this.clock = clock;
+        this.confirmedAtNanos = requestedAtNanos;
+    }
+
+    UUID id() {
+        return row.id();
+    }
+
+    /** The start of the job's first attempt. */
+    Instant createdAt() {
+        return Instant.ofEpochMilli(row.createdAtMillis());
+    }
+
+    /** The number of this attempt, from 1. An earlier one may have done all or part of the work. */
+    long attempt() {
+        return row.attempt();
+    }
+
+    /**
+     * The metadata client for the work. Its queries are fenced as well as its commands. A data copy
+     * queries after each connect, so an attempt that was suspended cannot reconnect and write.
+     */
+    TokenClient cluster() {
+        return cluster;
+    }
+
+    boolean isOverdue() {
+        return clock.getAsLong() - confirmedAtNanos > OVERDUE.toNanos();
+    }
+
+    private void confirm() {
+        if (clock.getAsLong() - confirmedAtNanos > TRUSTED.toNanos()) {
+            renew();
+        }
+    }
+
+    /**
+     * Reports that the attempt still runs.
+     *
+     * @throws StorageException {@code FENCED} if it counts as interrupted; {@code CONFLICT} if another volume has taken its volume's name
+     */
+    void renew() {
+        long sentAt = clock.getAsLong();
+        update(OperationRow.State.RUNNING, fraction, "", Optional.empty());
+        confirmedAtNanos = sentAt;
+    }
+
+    void warn(String warning) {
+        if (warnings.size() < MAX_WARNINGS) {
+            warnings.add(shortened(warning, MAX_WARNING_LENGTH));
+        }
+    }
+
+    @Override
+    public void show(double done, long bytes) {
+        fraction = done;
+    }
+
+    @Override
+    public void end() {}
+
+    void succeed(JobResult result) {
+        String text = Bodies.write(result.withWarnings(List.copyOf(warnings)));
+        Answers.retryWhileUnavailable(
+                () -> update(OperationRow.State.SUCCEEDED, 1, text, Optional.empty()));
+    }
+
+    void fail(StorageException cause) {
+        String text = shortened(String.valueOf(cause.getMessage()), MAX_ERROR_LENGTH);
+        Answers.retryWhileUnavailable(
+                () -> update(OperationRow.State.FAILED, fraction, text, Optional.of(cause.code())));
+    }
+
+    private Answer.Done update(
+            OperationRow.State state, double done, String text, Optional<ErrorCode> error) {
+        return Answers.expect(
+                group.submit(new Command.UpdateOperation(attempt, state, done, text, error)),
+                Answer.Done.class);
+    }
+
+    private static String shortened(String text, int length) {
+        return text.length() <= length ? text : text.substring(0, length) + "...";
+    }
+}

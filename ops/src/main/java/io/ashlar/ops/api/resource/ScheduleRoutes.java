@@ -1,0 +1,315 @@
+package io.ashlar.ops.api.resource;
+
+import static io.ashlar.ops.api.route.Access.CHANGE_VOLUMES;
+import static io.ashlar.ops.api.route.Access.READ;
+
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.ashlar.common.config.Period;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.BackupTask;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.ops.action.Arguments;
+import io.ashlar.ops.action.ScheduledBackups;
+import io.ashlar.ops.action.SnapshotSchedules;
+import io.ashlar.ops.action.StoreLocation;
+import io.ashlar.ops.api.route.Call;
+import io.ashlar.ops.api.route.Page;
+import io.ashlar.ops.api.route.Paging;
+import io.ashlar.ops.api.route.Route;
+import io.ashlar.ops.report.ScheduledBackupsReport;
+import io.ashlar.ops.report.SchedulesReport;
+import java.time.Instant;
+import java.time.LocalTime;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The routes for snapshot schedules and backup schedules. A token with a prefix sees a schedule
+ * only if all its volumes are under that prefix.
+ */
+final class ScheduleRoutes {
+
+    private static final String SNAPSHOTS = "/v1/snapshot-schedules";
+    private static final String BACKUPS = "/v1/backup-schedules";
+    private static final String PERIOD = "The interval, such as `15min`, `1h`, `1d` or `1w`.";
+    private static final String AT =
+            "The time of day in UTC from which periods are counted, as `HH:MM`.";
+    private static final String NEXT = "The next due time.";
+    private static final String FAILURE = "The error of the last run, if it had one.";
+
+    record NewSnapshotSchedule(
+            @JsonPropertyDescription("They are captured at one instant.") List<String> volumes,
+            @JsonPropertyDescription(PERIOD) String period,
+            @JsonPropertyDescription(AT) Optional<String> at,
+            @JsonPropertyDescription("The number of snapshots to keep for each volume.")
+                    int keep) {}
+
+    record SnapshotSchedule(
+            long id,
+            List<String> volumes,
+            @JsonPropertyDescription(PERIOD) String period,
+            @JsonPropertyDescription(AT) String at,
+            int keep,
+            @JsonPropertyDescription(NEXT) String next,
+            @JsonPropertyDescription(FAILURE) Optional<String> failure) {
+
+        static SnapshotSchedule of(SchedulesReport.Schedule row) {
+            return new SnapshotSchedule(
+                    row.id(),
+                    row.volumes(),
+                    row.period(),
+                    row.at(),
+                    row.keep(),
+                    row.next(),
+                    nonEmpty(row.failure()));
+        }
+    }
+
+    /** A backup is kept if any rule keeps it. Without a rule, all are kept. */
+    record Retention(
+            @JsonPropertyDescription("Keeps the newest N backups.") Optional<Integer> last,
+            @JsonPropertyDescription(
+                            "Keeps the newest backup of each of the last N hours that have one.")
+                    Optional<Integer> hourly,
+            Optional<Integer> daily,
+            Optional<Integer> weekly,
+            Optional<Integer> monthly) {
+
+        static Retention of(BackupTask.Keep keep) {
+            return new Retention(
+                    rule(keep.last()),
+                    rule(keep.hourly()),
+                    rule(keep.daily()),
+                    rule(keep.weekly()),
+                    rule(keep.monthly()));
+        }
+
+        private static Optional<Integer> rule(int count) {
+            return Optional.of(count).filter(_ -> count > 0);
+        }
+
+        BackupTask.Keep rules() {
+            return new BackupTask.Keep(
+                    last.orElse(0),
+                    hourly.orElse(0),
+                    daily.orElse(0),
+                    weekly.orElse(0),
+                    monthly.orElse(0));
+        }
+    }
+
+    record NewBackupSchedule(
+            @JsonPropertyDescription("They are captured at one instant.") List<String> volumes,
+            @JsonPropertyDescription("The name of a backup store.") String store,
+            @JsonPropertyDescription(PERIOD) String period,
+            @JsonPropertyDescription(AT) Optional<String> at,
+            Optional<Retention> keep) {}
+
+    record BackupSchedule(
+            long id,
+            List<String> volumes,
+            @JsonPropertyDescription("Absent if this API instance does not know the store.")
+                    Optional<String> store,
+            @JsonPropertyDescription(PERIOD) String period,
+            @JsonPropertyDescription(AT) String at,
+            Retention keep,
+            @JsonPropertyDescription("`idle`, `waiting`, `running` or `retrying`.") String state,
+            @JsonPropertyDescription("The time of the last good backup.") Optional<String> lastGood,
+            @JsonPropertyDescription("Whether no run has succeeded for two periods.")
+                    boolean overdue,
+            @JsonPropertyDescription(NEXT) String next,
+            @JsonPropertyDescription(FAILURE) Optional<String> failure) {}
+
+    private final ApiSettings settings;
+    private final JobRunner jobs;
+
+    ScheduleRoutes(ApiSettings settings, JobRunner jobs) {
+        this.settings = settings;
+        this.jobs = jobs;
+    }
+
+    List<Route> routes() {
+        return List.of(
+                Route.of(
+                                "GET " + SNAPSHOTS,
+                                "listSnapshotSchedules",
+                                READ,
+                                "Lists snapshot schedules.")
+                        .lists(SnapshotSchedule.class, ScheduleRoutes::listSnapshotSchedules),
+                Route.of(
+                                "POST " + SNAPSHOTS,
+                                "scheduleSnapshots",
+                                CHANGE_VOLUMES,
+                                "Schedules snapshots. It replaces the schedule with the same volumes and period.")
+                        .answers(
+                                201,
+                                NewSnapshotSchedule.class,
+                                SnapshotSchedule.class,
+                                ScheduleRoutes::scheduleSnapshots),
+                Route.of(
+                                "DELETE " + SNAPSHOTS + "/{schedule}",
+                                "unscheduleSnapshots",
+                                CHANGE_VOLUMES,
+                                "Removes a snapshot schedule. Its snapshots stay.")
+                        .performs(call ->
+                                call.cluster()
+                                        .submit(
+                                                new Command.RemoveSchedule(
+                                                        call.number("schedule"), false),
+                                                Answer.Done.class)),
+                Route.of("GET " + BACKUPS, "listBackupSchedules", READ, "Lists backup schedules.")
+                        .lists(BackupSchedule.class, this::listBackupSchedules),
+                Route.of(
+                                "POST " + BACKUPS,
+                                "scheduleBackups",
+                                CHANGE_VOLUMES,
+                                "Schedules backups, which the cluster's runners make. It replaces the schedule with the same volumes and store.")
+                        .answers(
+                                201,
+                                NewBackupSchedule.class,
+                                BackupSchedule.class,
+                                this::scheduleBackups),
+                Route.of(
+                                "DELETE " + BACKUPS + "/{schedule}",
+                                "unscheduleBackups",
+                                CHANGE_VOLUMES,
+                                "Removes a backup schedule. Its backups stay.")
+                        .performs(call ->
+                                call.cluster()
+                                        .submit(
+                                                new Command.RemoveJob(call.number("schedule")),
+                                                Answer.Done.class)),
+                Route.of(
+                                "POST " + BACKUPS + "/{schedule}/run",
+                                "runBackupSchedule",
+                                CHANGE_VOLUMES,
+                                "Runs a backup schedule now.")
+                        .answers(202, Job.class, this::run));
+    }
+
+    /** Returns the names of a schedule's volumes, or empty if the token may not see them all. */
+    private static Optional<Map<VolumeId, String>> visible(Call call, List<VolumeId> volumes) {
+        return Optional.of(call.cluster().names(volumes))
+                .filter(names -> !names.isEmpty() && names.values().stream().allMatch(call::sees));
+    }
+
+    private static Page<SnapshotSchedule> listSnapshotSchedules(Call call) {
+        return call.paging()
+                .of(
+                        call.cluster()
+                                .ask(new Query.ListSchedules(), Answer.Schedules.class)
+                                .schedules(),
+                        row -> Paging.key(row.id()),
+                        row ->
+                                visible(call, row.volumes())
+                                        .map(names ->
+                                                first(
+                                                        SchedulesReport.of(
+                                                                names,
+                                                                List.of(row),
+                                                                Instant.now()))));
+    }
+
+    private static SnapshotSchedule scheduleSnapshots(Call call, NewSnapshotSchedule wanted) {
+        List<String> volumes = wanted.volumes.stream().map(call::volume).toList();
+        return first(
+                new SnapshotSchedules(call.cluster())
+                        .set(volumes, period(wanted.period), wanted.keep, time(wanted.at)));
+    }
+
+    private static SnapshotSchedule first(SchedulesReport report) {
+        return SnapshotSchedule.of(report.schedules().getFirst());
+    }
+
+    private static Answer.Jobs backupJobs(Call call) {
+        return call.cluster().ask(new Query.ListJobs(List.of()), Answer.Jobs.class);
+    }
+
+    private Page<BackupSchedule> listBackupSchedules(Call call) {
+        Answer.Jobs all = backupJobs(call);
+        return call.paging()
+                .of(
+                        all.jobs(),
+                        row -> Paging.key(row.id()),
+                        row ->
+                                visible(call, row.volumes())
+                                        .map(names ->
+                                                first(
+                                                        ScheduledBackupsReport.of(
+                                                                names,
+                                                                new Answer.Jobs(
+                                                                        List.of(row),
+                                                                        all.runners(),
+                                                                        List.of(),
+                                                                        all.nowMillis())))));
+    }
+
+    private BackupSchedule scheduleBackups(Call call, NewBackupSchedule wanted) {
+        List<String> volumes = wanted.volumes.stream().map(call::volume).toList();
+        Recurrence recurrence =
+                new Recurrence(period(wanted.period), time(wanted.at).toSecondOfDay());
+        BackupTask task =
+                new BackupTask(
+                        settings.location(wanted.store),
+                        settings.backupKey().map(StoreLocation::absolute).orElse(""),
+                        wanted.keep.map(Retention::rules).orElse(BackupTask.Keep.ALL));
+        return first(new ScheduledBackups(call.cluster()).set(volumes, recurrence, task));
+    }
+
+    private BackupSchedule first(ScheduledBackupsReport report) {
+        ScheduledBackupsReport.Schedule row =
+                report.schedules().stream()
+                        .findFirst()
+                        .orElseThrow(() ->
+                                new StorageException(
+                                        ErrorCode.CONFLICT, "the schedule was removed meanwhile"));
+        Optional<String> store = settings.storeAt(row.store());
+ return new BackupSchedule(row.id(), row.volumes(), store,
+                row.period(),
+                row.at(),
+                Retention.of(row.keep()),
+                row.state(),
+                row.lastGood(),
+                row.overdue(),
+                row.next(), nonEmpty(row.failure()).map(text -> store.isPresent() ? text : "see 'ashlar backup schedules'")); }
+
+ private Job run(Call call) {
+        long id = call.number("schedule");
+        Optional<JobRow> found =
+                backupJobs(call).jobs().stream().filter(row -> row.id() == id).findFirst();
+        Map<VolumeId, String> names =
+                found.flatMap(row -> visible(call, row.volumes()))
+                        .orElseThrow(() ->
+                                new StorageException(
+                                        ErrorCode.NOT_FOUND, "there is no backup schedule " + id));
+        if (settings.storeAt(found.orElseThrow().task().store()).isEmpty()) {
+ throw new StorageException(ErrorCode.DENIED, "backup schedule " + id + " uses a store that this API instance does not offer");
+ }
+ return jobs.start(call, Collections.min(names.values()),
+                job -> {
+                    new ScheduledBackups(job.cluster()).run(List.of(found.orElseThrow()), true);
+                    return JobResult.NONE;
+                });
+    }
+
+    private static Period period(String text) {
+        return Arguments.checked(() -> Period.parse(text));
+    }
+
+    private static LocalTime time(Optional<String> text) {
+        return Arguments.checked(
+                () -> text.map(SnapshotSchedules::time).orElse(LocalTime.MIDNIGHT));
+    }
+
+    private static Optional<String> nonEmpty(String text) {
+        return Optional.of(text).filter(_ -> !text.isEmpty());
+    }
+}

@@ -1,0 +1,53 @@
+package io.ashlar.ops.api.resource;
+
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.ashlar.metadata.model.VolumeHealth;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.api.route.Located;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/** A volume, as the API shows it. It names no other volume. */
+record Volume(
+        String name,
+        @JsonPropertyDescription("Never changes, and is never reused.") long id,
+        long size,
+        @JsonPropertyDescription("The logical block size that NVMe hosts see.") int blockSize,
+        Map<String, String> labels,
+        Policy policy,
+        boolean encrypted,
+        @JsonPropertyDescription("Whether it still shares blocks with a parent snapshot.")
+                boolean dependent,
+        @JsonPropertyDescription("The server that holds its lease, if it is in use.")
+                Optional<String> coordinator,
+        @JsonPropertyDescription(
+                        "`healthy`, `degraded` or `unavailable`. Absent in the answer to a change.")
+                Optional<String> health)
+        implements Located {
+
+    static Volume of(VolumeView view) {
+        return of(view.volume(), Optional.empty());
+    }
+
+    static Volume of(VolumeRow row, Optional<VolumeHealth> health) {
+        return new Volume(
+                row.name(),
+                row.id().value(),
+                row.sizeBytes(),
+                row.blockBytes(),
+                row.labels(),
+                Policy.of(row.policy()),
+                row.policy().key().isPresent(),
+                row.origin().isPresent(),
+                row.lease().holder().map(holder -> holder.server().name()),
+                health.map(known ->
+                        known.state(row.policy().mirrors()).name().toLowerCase(Locale.ROOT)));
+    }
+
+    @Override
+    public String location() {
+        return "/v1/volumes/" + name;
+    }
+}

@@ -1,0 +1,307 @@
+package io.ashlar.ops.api.resource;
+
+import static io.ashlar.ops.api.route.Access.CHANGE_VOLUMES;
+import static io.ashlar.ops.api.route.Access.READ;
+
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.VolumeSelection;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeState;
+import io.ashlar.ops.action.Arguments;
+import io.ashlar.ops.action.VolumeCreation;
+import io.ashlar.ops.action.VolumeDeletion;
+import io.ashlar.ops.action.VolumeFlatten;
+import io.ashlar.ops.action.VolumeGrowth;
+import io.ashlar.ops.action.VolumeHandover;
+import io.ashlar.ops.action.VolumeLabels;
+import io.ashlar.ops.action.VolumePolicyChange;
+import io.ashlar.ops.action.VolumeRename;
+import io.ashlar.ops.api.route.Call;
+import io.ashlar.ops.api.route.Page;
+import io.ashlar.ops.api.route.Paging;
+import io.ashlar.ops.api.route.Parameter;
+import io.ashlar.ops.api.route.Route;
+import io.ashlar.ops.report.HandoverReport;
+import io.ashlar.ops.report.VolumeReport;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/** The routes that list, create, change and delete volumes. */
+final class VolumeRoutes {
+
+    private static final Parameter PREFIX =
+            Parameter.text("prefix", "Lists only names that start with this.");
+    private static final Parameter HEALTH =
+            Parameter.text(
+                    "health",
+                    "Lists only volumes that are `healthy`, `degraded` or `unavailable`.");
+    private static final Parameter LABEL =
+            Parameter.text("label", "Lists only volumes with this label: `KEY` or `KEY=VALUE`.");
+    private static final Parameter FORCE =
+            Parameter.flag("force", "Deletes it even while it is attached or published.");
+    private static final Parameter SNAPSHOTS =
+            Parameter.flag("snapshots", "Also deletes its snapshots.");
+    private static final Parameter KEEP_SNAPSHOTS =
+            Parameter.flag("keepSnapshots", "Keeps its snapshots, and its name reserved.");
+
+    record NewVolume(
+            String name,
+            @JsonPropertyDescription("A multiple of the block size.") long size,
+            @JsonPropertyDescription("512, which is the default, or 4096.")
+                    Optional<Integer> blockSize,
+            @JsonPropertyDescription("The unit of placement. The default is 16 GiB.")
+                    Optional<Long> extentSize,
+            Optional<Boolean> encrypted,
+            Optional<Policy> policy,
+            Optional<Map<String, String>> labels) {}
+
+    record NewSize(
+            @JsonPropertyDescription("The new total size.") long size,
+            @JsonPropertyDescription("Also makes NBD clients reconnect, so that they see it.")
+                    Optional<Boolean> reconnect) {}
+
+    record NewName(
+            String name,
+            @JsonPropertyDescription(
+                            "Frees its old names. Otherwise they stay reserved, so that NBD clients can reconnect.")
+                    Optional<Boolean> force) {}
+
+    record LabelChange(
+            @JsonPropertyDescription("The labels to add or replace.")
+                    Optional<Map<String, String>> set,
+            @JsonPropertyDescription("The keys of the labels to remove.")
+                    Optional<List<String>> remove) {}
+
+    record NewCoordinator(
+            @JsonPropertyDescription("The server. By default, one with a mirror.")
+                    Optional<String> to) {}
+
+    record Placement(
+            @JsonPropertyDescription(
+                            "The NBD URIs of the volume, best first, for use while it is not published.")
+                    List<String> uris,
+            List<VolumeReport.Mirror> mirrors) {}
+
+    private final ApiSettings settings;
+    private final JobRunner jobs;
+
+    VolumeRoutes(ApiSettings settings, JobRunner jobs) {
+        this.settings = settings;
+        this.jobs = jobs;
+    }
+
+    List<Route> routes() {
+        return List.of(
+                Route.of("GET /v1/volumes", "listVolumes", READ, "Lists volumes by name.")
+                        .with(PREFIX, HEALTH, LABEL)
+                        .lists(Volume.class, VolumeRoutes::list),
+                Route.of(
+                                "POST /v1/volumes",
+                                "createVolume",
+                                CHANGE_VOLUMES,
+                                "Creates an empty volume.")
+                        .answers(201, NewVolume.class, Volume.class, this::create),
+                Route.of("GET /v1/volumes/{volume}", "getVolume", READ, "Shows a volume.")
+                        .answers(200, Volume.class, VolumeRoutes::show),
+                Route.of(
+                                "DELETE /v1/volumes/{volume}",
+                                "deleteVolume",
+                                CHANGE_VOLUMES,
+                                "Deletes a volume and its data.")
+                        .with(FORCE, SNAPSHOTS, KEEP_SNAPSHOTS)
+                        .performs(VolumeRoutes::delete),
+                Route.of(
+                                "GET /v1/volumes/{volume}/placement",
+                                "getPlacement",
+                                READ,
+                                "Shows a volume's mirrors and NBD addresses.")
+                        .answers(200, Placement.class, VolumeRoutes::placement),
+                Route.of(
+                                "PATCH /v1/volumes/{volume}/policy",
+                                "changePolicy",
+                                CHANGE_VOLUMES,
+                                "Changes a volume's mirrors, placement rules or I/O limits.")
+                        .answers(200, Policy.class, Volume.class, VolumeRoutes::changePolicy),
+                Route.of(
+                                "PATCH /v1/volumes/{volume}/labels",
+                                "changeLabels",
+                                CHANGE_VOLUMES,
+                                "Adds, replaces or removes labels.")
+                        .answers(200, LabelChange.class, Volume.class, VolumeRoutes::changeLabels),
+                Route.of(
+                                "POST /v1/volumes/{volume}/grow",
+                                "growVolume",
+                                CHANGE_VOLUMES,
+                                "Grows a volume. It answers when the new size is served.")
+                        .answers(200, NewSize.class, Volume.class, VolumeRoutes::grow),
+                Route.of(
+                                "POST /v1/volumes/{volume}/rename",
+                                "renameVolume",
+                                CHANGE_VOLUMES,
+                                "Renames a volume, which keeps its id.")
+                        .answers(200, NewName.class, Volume.class, VolumeRoutes::rename),
+                Route.of(
+                                "POST /v1/volumes/{volume}/handover",
+                                "handOverVolume",
+                                CHANGE_VOLUMES,
+                                "Moves a volume's coordinator to another server.")
+                        .answers(
+                                200,
+                                NewCoordinator.class,
+                                HandoverReport.class,
+                                VolumeRoutes::handOver),
+                Route.of(
+                                "POST /v1/volumes/{volume}/flatten",
+                                "flattenVolume",
+                                CHANGE_VOLUMES,
+                                "Makes a clone independent of its parent snapshot.")
+                        .answers(202, Job.class, this::flatten));
+    }
+
+    private static Page<Volume> list(Call call) {
+        Paging paging = call.paging();
+        String wanted = call.text(PREFIX).orElse("");
+        String own = call.token().prefix();
+        if (!wanted.startsWith(own) && !own.startsWith(wanted)) {
+            return Paging.page(List.of(), "");
+        }
+        VolumeSelection selection =
+                new VolumeSelection(
+                        call.sees(wanted) ? wanted : own,
+                        call.text(HEALTH).map(VolumeRoutes::state),
+                        paging.after(),
+                        paging.limit());
+        Answer.Volumes page =
+                call.cluster().ask(new Query.ListVolumes(true, selection), Answer.Volumes.class);
+        return Paging.page(
+                IntStream.range(0, page.volumes().size())
+                        .mapToObj(i -> Volume.of(page.volumes().get(i), page.healthOf(i)))
+                        .filter(volume ->
+                                call.text(LABEL).stream().allMatch(label -> has(volume, label)))
+                        .toList(),
+                page.next());
+    }
+
+    private static VolumeState state(String text) {
+        return Arrays.stream(VolumeState.values())
+                .filter(state -> state.name().equalsIgnoreCase(text))
+                .findFirst()
+                .orElseThrow(() ->
+                        new StorageException(
+                                ErrorCode.INVALID,
+                                "parameter 'health' must be healthy, degraded or unavailable"));
+    }
+
+    private static boolean has(Volume volume, String label) {
+        String[] parts = label.split("=", 2);
+        return parts.length == 1
+                ? volume.labels().containsKey(label)
+                : parts[1].equals(volume.labels().get(parts[0]));
+    }
+
+    private static Volume show(Call call) {
+        String name = call.volume();
+        Answer.Volumes found =
+                call.cluster()
+                        .ask(
+                                new Query.ListVolumes(true, VolumeSelection.named(name)),
+                                Answer.Volumes.class);
+        return found.volumes().stream()
+                .filter(row -> row.name().equals(name))
+                .findFirst()
+                .map(row -> Volume.of(row, found.healthOf(0)))
+                .orElseThrow(() ->
+                        new StorageException(
+                                ErrorCode.NOT_FOUND, "there is no volume '" + name + "'"));
+    }
+
+    private Volume create(Call call, NewVolume wanted) {
+        String name = call.volume(wanted.name);
+        VolumePolicy policy =
+                Policy.ofNewVolume(wanted.policy)
+                        .withKey(settings.newKey(wanted.encrypted.orElse(false)));
+        return Volume.of(
+                new VolumeCreation(call.cluster(), wanted.labels.orElse(Map.of()))
+                        .create(
+                                name,
+                                wanted.size,
+                                wanted.extentSize.orElse(0L),
+                                policy,
+                                wanted.blockSize.orElse(VolumeRow.DEFAULT_BLOCK_BYTES)));
+    }
+
+    private static void delete(Call call) {
+        new VolumeDeletion(call.cluster())
+                .run(
+                        new Command.DeleteVolume(
+                                call.volume(),
+                                call.flag(FORCE),
+                                call.flag(SNAPSHOTS),
+                                call.flag(KEEP_SNAPSHOTS)));
+    }
+
+    private static Placement placement(Call call) {
+        VolumeReport report = VolumeReport.of(call.cluster().volume(call.volume()));
+        return new Placement(report.uris(), report.mirrors());
+    }
+
+    private static Volume changePolicy(Call call, Policy wanted) {
+        return Volume.of(
+                new VolumePolicyChange(call.cluster(), call.volume()).run(wanted::applyTo));
+    }
+
+    private static Volume changeLabels(Call call, LabelChange wanted) {
+        return Volume.of(
+                new VolumeLabels(call.cluster())
+                        .run(
+                                call.volume(),
+                                wanted.set.orElse(Map.of()),
+                                Set.copyOf(wanted.remove.orElse(List.of()))));
+    }
+
+    private static Volume grow(Call call, NewSize wanted) {
+        return Volume.of(
+                new VolumeGrowth(call.cluster(), call.volume())
+                        .run(wanted.size, wanted.reconnect.orElse(false)));
+    }
+
+    private static Volume rename(Call call, NewName wanted) {
+        return Volume.of(
+                new VolumeRename(call.cluster())
+                        .run(call.volume(), call.volume(wanted.name), wanted.force.orElse(false)));
+    }
+
+    private static HandoverReport handOver(Call call, NewCoordinator wanted) {
+        Optional<ServerId> to = wanted.to.map(name -> Arguments.checked(() -> new ServerId(name)));
+        // A handover is not in the Raft log, so it needs a command for its event.
+        call.cluster()
+                .submit(
+                        new Command.RecordRequest(
+                                call.volume(),
+                                "a handover of volume " + call.volume() + " was requested"),
+                        Answer.Done.class);
+        return new VolumeHandover(call.cluster(), call.volume()).run(to);
+    }
+
+    private Job flatten(Call call) {
+        String name = call.volume();
+        return jobs.start(
+                call,
+                name,
+                job -> {
+                    new VolumeFlatten(job.cluster(), name).run(Optional.empty(), job);
+                    return JobResult.NONE;
+                });
+    }
+}

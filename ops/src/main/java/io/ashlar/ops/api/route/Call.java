@@ -1,0 +1,130 @@
+package io.ashlar.ops.api.route;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.model.RequestKey;
+import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.ops.api.http.Request;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** A request that has passed its route's checks, as the route's handler sees it. */
+public final class Call {
+
+    /** The form of the names of volumes, snapshots and backups. None needs escaping in a path. */
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,126}");
+
+    private final Caller caller;
+    private final Request request;
+    private final String operationId;
+    private final Map<String, String> path;
+    private final Optional<RequestKey> key;
+
+    Call(
+            Caller caller,
+            Request request,
+            String operationId,
+            Map<String, String> path,
+            Optional<RequestKey> key) {
+        this.caller = caller;
+        this.request = request;
+        this.operationId = operationId;
+        this.path = path;
+        this.key = key;
+    }
+
+    public TokenRow token() {
+        return caller.token();
+    }
+
+    /** Whether the token has not been revoked and has not expired since the request began. */
+    public boolean isTokenValid() {
+        return caller.valid().getAsBoolean();
+    }
+
+    public String operationId() {
+        return operationId;
+    }
+
+    /** The request's idempotency key, if it has one. */
+    public Optional<RequestKey> key() {
+        return key;
+    }
+
+    /** The metadata client for this request, which applies the token and the idempotency key. */
+    public TokenClient cluster() {
+        return caller.client().withKey(key);
+    }
+
+    /** The metadata client without the idempotency key, which a job uses as its own id instead. */
+    public TokenClient clusterWithoutKey() {
+        return caller.client();
+    }
+
+    /** Whether a volume's name is under the token's prefix. */
+    public boolean sees(String volume) {
+        return volume.startsWith(token().prefix());
+    }
+
+    /**
+     * Returns a volume's name after checking that the token may use it. The check does not depend
+     * on whether the volume exists.
+     */
+    public String volume(String name) {
+        if (!sees(name("volume", name))) {
+            throw new StorageException(
+                    ErrorCode.DENIED,
+                    "token '%s' may use only volumes whose names start with '%s'"
+                            .formatted(token().name(), token().prefix()));
+        }
+        return name;
+    }
+
+    /** The checked name of the volume in the path. */
+    public String volume() {
+        return volume(path("volume"));
+    }
+
+    /** Returns a name after checking its form. */
+    public static String name(String kind, String name) {
+        if (!NAME.matcher(name).matches()) {
+            throw new StorageException(
+                    ErrorCode.INVALID,
+                    "a %s name must be 1 to 127 letters, digits, '.', '_' or '-', beginning with a letter or digit"
+                            .formatted(kind));
+        }
+        return name;
+    }
+
+    /** The decoded value of a path parameter. */
+    public String path(String name) {
+        return Objects.requireNonNull(path.get(name), name);
+    }
+
+    /** The value of a path parameter that is a number. */
+    public long number(String name) {
+        if (!path(name).matches("\\d{1,18}")) {
+            throw new StorageException(ErrorCode.INVALID, "the id of a " + name + " is a number");
+        }
+        return Long.parseLong(path(name));
+    }
+
+    public Optional<String> text(Parameter parameter) {
+        return request.query().getOrDefault(parameter.name(), List.of()).stream().findFirst();
+    }
+
+    public boolean flag(Parameter parameter) {
+        return text(parameter).map(Boolean::parseBoolean).orElse(false);
+    }
+
+    public Optional<String> header(String name) {
+        return request.header(name);
+    }
+
+    public Paging paging() {
+        return Paging.of(text(Paging.CURSOR), text(Paging.LIMIT));
+    }
+}

@@ -1,0 +1,100 @@
+package io.ashlar.ops.api.route;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ashlar.common.config.TlsFiles;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.OperationAttempt;
+import io.ashlar.metadata.model.RequestKey;
+import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.ops.action.ClusterAccess;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+
+/**
+ * A metadata client that submits every command on behalf of one token. The metadata group then
+ * checks the token's role, prefix and quota together with the change, and records an event.
+ */
+public final class TokenClient implements MetadataClient, ClusterAccess {
+
+    private final MetadataClient group;
+    private final Optional<TlsFiles> tls;
+    private final long token;
+    private final Optional<RequestKey> key;
+    private final Optional<OperationAttempt> attempt;
+    private final Runnable beforeQuery;
+
+    /** Wraps a client, which stays open when this one is closed. */
+    public TokenClient(MetadataClient group, Optional<TlsFiles> tls, TokenRow token) {
+        this(group, tls, token.id(), Optional.empty(), Optional.empty(), () -> {});
+    }
+
+    private TokenClient(
+            MetadataClient group,
+            Optional<TlsFiles> tls,
+            long token,
+            Optional<RequestKey> key,
+            Optional<OperationAttempt> attempt,
+            Runnable beforeQuery) {
+        this.group = group;
+        this.tls = tls;
+        this.token = token;
+        this.key = key;
+        this.attempt = attempt;
+        this.beforeQuery = beforeQuery;
+    }
+
+    /** Returns a client on which each type of command takes effect at most once for this key. */
+    TokenClient withKey(Optional<RequestKey> request) {
+        return new TokenClient(group, tls, token, request, attempt, beforeQuery);
+    }
+
+    /**
+     * Returns a client for a job, whose commands are refused once another attempt has started.
+     *
+     * @param confirm runs before each query, and throws if that is the case
+     */
+    public TokenClient forAttempt(OperationAttempt current, Runnable confirm) {
+        return new TokenClient(group, tls, token, Optional.empty(), Optional.of(current), confirm);
+    }
+
+    @Override
+    public Answer submit(Command command) {
+        Optional<RequestKey> commandKey =
+                key.map(request -> {
+                    String name = request.id() + command.getClass().getSimpleName();
+                    return new RequestKey(
+                            UUID.nameUUIDFromBytes(name.getBytes(UTF_8)), request.fingerprint());
+                });
+        return group.submit(new Command.OnBehalf(token, commandKey, attempt, command));
+    }
+
+    @Override
+    public Answer ask(Query query) {
+        beforeQuery.run();
+        return group.ask(query);
+    }
+
+    @Override
+    public <R> R withClient(Function<MetadataClient, R> work) {
+        return work.apply(this);
+    }
+
+    @Override
+    public Optional<TlsFiles> tls() {
+        return tls;
+    }
+
+    /** A metadata group that accepts a token knows every setting of a volume. */
+    @Override
+    public boolean mayIgnoreSettings() {
+        return false;
+    }
+
+    @Override
+    public void close() {}
+}

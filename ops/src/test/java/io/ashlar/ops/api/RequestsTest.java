@@ -1,0 +1,198 @@
+package io.ashlar.ops.api;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.Role;
+import java.net.http.HttpResponse;
+import java.nio.charset.Charset;
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks bad input, paging and the event stream. */
+class RequestsTest {
+
+    private final TestApi api;
+
+    RequestsTest(@TempDir Path store) {
+        api = new TestApi(store);
+    }
+
+    @AfterEach
+    void stop() {
+        api.close();
+    }
+
+    @Test
+    void namesWhatIsWrongWithARequest() {
+        api.createWithSnapshot("db");
+        String cases =
+                """
+                line 1, column 9 | POST /v1/volumes {'name':
+                Duplicate field | POST /v1/volumes {'name':'a','name':'b','size':512}
+                exactly one JSON object | POST /v1/volumes {'name':'a','size':512} {}
+                the body must be an object | POST /v1/volumes []
+                the body must be an object | POST /v1/volumes null
+                field 'Size' is unknown | POST /v1/volumes {'name':'a','Size':512}
+                field 'size' is required | POST /v1/volumes {'name':'a','size':null}
+                field 'size' must be a 64-bit integer | POST /v1/volumes {'name':'a','size':'512'}
+                field 'size' must be a 64-bit integer | POST /v1/volumes {'name':'a','size':512.5}
+                field 'size' must be a 64-bit integer | POST /v1/volumes {'name':'a','size':18446744073709552128}
+                field 'policy.mirrors' must be a 32-bit | POST /v1/volumes {'name':'a','size':512,'policy':{'mirrors':4294967299}}
+                field 'labels.k' must be a string | POST /v1/volumes {'name':'a','size':512,'labels':{'k':null}}
+                field 'volumes[1]' must be a string | POST /v1/snapshot-groups {'volumes':['db',1],'name':'n'}
+                volume name must be | POST /v1/volumes {'name':'<b>\\r\\nX: y','size':512}
+                multiple of 512 | POST /v1/volumes {'name':'a','size':-512}
+                mirror | POST /v1/volumes {'name':'a','size':512,'policy':{'mirrors':0}}
+                mirror | POST /v1/volumes/db/snapshots/s/clone {'name':'a','policy':{'mirrors':99}}
+                label | POST /v1/volumes {'name':'a','size':512,'labels':{'':'v'}}
+                not a period | POST /v1/snapshot-schedules {'volumes':['db'],'period':'often','keep':1}
+                volume | POST /v1/snapshot-schedules {'volumes':[],'period':'1h','keep':1}
+                snapshot | POST /v1/snapshot-groups {'volumes':[],'name':'n'}
+                keep | POST /v1/backup-schedules {'volumes':['db'],'period':'1h','store':'main','keep':{'last':-1}}
+                server name | POST /v1/volumes/db/handover {'to':'NO'}
+                takes no body | DELETE /v1/volumes/db {'force':true}
+                parameter 'froce' is unknown | DELETE /v1/volumes/db?froce=true
+                true or false | DELETE /v1/volumes/db?force=yes
+                more than once | GET /v1/volumes?limit=1&limit=2
+                from 1 to 500 | GET /v1/volumes?limit=501
+                'cursor' | GET /v1/volumes?cursor=*
+                'cursor' | GET /v1/events?cursor=YQ
+                UUID | GET /v1/jobs/7
+                """;
+        for (String line : cases.lines().toList()) {
+            String[] parts = line.split(" \\| ", 2);
+            api.admin.send(parts[1]).expectProblem(400, "INVALID", parts[0]);
+        }
+        api.admin
+                .send("POST /v1/volumes " + "[".repeat(30_000))
+                .expectProblem(400, "INVALID", "deeper than 16");
+        api.admin
+                .with("Content-Type", "text/plain")
+                .send("POST /v1/volumes {}")
+                .expectProblem(415, "INVALID", "application/json");
+        api.admin
+                .withKey("k".repeat(256))
+                .send("DELETE /v1/volumes/db")
+                .expectProblem(400, "INVALID", "Idempotency-Key");
+        api.admin.send("PUT /v1/volumes").expectProblem(405, "INVALID", "GET, POST");
+        api.admin.send("GET /v2/volumes").expectProblem(404, "NOT_FOUND", "no such route");
+        api.admin
+                .send("POST /v1/volumes {'name':'a','size':512,'encrypted':true}")
+                .expectProblem(409, "LOCKED", "--master-key");
+        assertEquals(List.of("db"), api.cluster.volumes());
+    }
+
+    @Test
+    void noDamageToABodyIsAnInternalError() {
+        byte[] valid =
+                "{\"name\":\"a\",\"size\":4096,\"policy\":{\"burstSeconds\":9},\"labels\":{\"k\":\"v\"}}"
+                        .getBytes(UTF_8);
+        Random random = new Random(1);
+        for (int i = 0; i < 300; i++) {
+            byte[] damaged = valid.clone();
+            for (int changes = random.nextInt(3); changes >= 0; changes--) {
+                damaged[random.nextInt(damaged.length)] =
+                        random.nextBoolean()
+                                ? valid[random.nextInt(valid.length)]
+                                : (byte) random.nextInt();
+            }
+            ApiClient.Reply reply = api.admin.send("POST", "/v1/volumes", damaged);
+            assertTrue(reply.status() < 500, new String(damaged, UTF_8) + ": " + reply.text());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void readsABodyWithAByteOrderMarkAndCrLf(String charset) {
+        String text = "\uFEFF{\r\n\"name\":\"a\",\"size\":512,\"labels\":{\"k\":\"<ü>\"}}\r\n";
+
+        JsonNode created =
+                api.admin
+                        .send("POST", "/v1/volumes", text.getBytes(Charset.forName(charset)))
+                        .expect(201);
+
+        assertEquals("<ü>", created.at("/labels/k").asText());
+    }
+
+    @Test
+    void aCursorOutlivesItsItem() {
+        api.createWithSnapshot("a", "b", "c", "d");
+        JsonNode first = api.admin.send("GET /v1/volumes?limit=2").expect(200);
+        api.admin.send("DELETE /v1/volumes/b?snapshots=true").expect(204);
+
+        JsonNode second =
+                api.admin
+                        .send("GET /v1/volumes?limit=2&cursor=" + first.get("next").asText())
+                        .expect(200);
+
+        assertEquals(List.of("c", "d"), second.get("items").findValuesAsText("name"));
+        assertFalse(second.has("next"));
+    }
+
+    @Test
+    void smallPagesAddUpToTheWholeList() {
+        api.createWithSnapshot("db");
+        for (int i = 0; i < 11; i++) {
+            api.admin.send("POST /v1/volumes/db/snapshots {'name':'n" + i + "'}").expect(201);
+        }
+        for (String path : List.of("/v1/events", "/v1/servers", "/v1/volumes/db/snapshots")) {
+            assertEquals(
+                    api.admin.list(path + "?limit=500").size(),
+                    Set.copyOf(
+                                    api.admin.list(
+                                            path + "?limit=2",
+                                            path.contains("events") ? "number" : "name"))
+                            .size());
+        }
+        assertEquals("n10", api.admin.list("/v1/volumes/db/snapshots?limit=5", "name").getLast());
+    }
+
+    @Test
+    void selectsVolumesByLabel() {
+        api.createWithSnapshot("a", "b", "c");
+        api.admin.send("PATCH /v1/volumes/a/labels {'set':{'team':'x=y'}}").expect(200);
+        api.admin.send("PATCH /v1/volumes/c/labels {'set':{'team':'z'}}").expect(200);
+
+        assertEquals(List.of("a", "c"), api.admin.list("/v1/volumes?label=team&limit=1", "name"));
+        assertEquals(List.of("a"), api.admin.list("/v1/volumes?label=team=x=y", "name"));
+    }
+
+    @Test
+    @Timeout(120)
+    void aStreamResumesAfterItsLastEventAndEndsWithItsToken() {
+        ApiClient tenant = api.client("tenant", Role.VIEWER, "a-", Quota.NONE);
+        api.createWithSnapshot("a-old");
+        long last = api.cluster.events().getLast().number();
+        api.createWithSnapshot("b-other", "a-missed");
+
+        HttpResponse<Stream<String>> response =
+                tenant.with("Last-Event-ID", Long.toString(last)).stream("/v1/events/stream");
+        try (Stream<String> lines = response.body()) {
+            Iterator<String> data =
+                    lines.filter(line ->
+                                    line.startsWith("data: ") && line.contains("volume-created"))
+                            .iterator();
+            assertTrue(data.next().contains("a-missed was created"));
+            api.admin.send("POST /v1/volumes {'name':'a-new','size':512}").expect(201);
+            assertTrue(data.next().contains("a-new was created"));
+            api.cluster.submit(new Command.RevokeToken("tenant"));
+            assertFalse(data.hasNext());
+        }
+    }
+}

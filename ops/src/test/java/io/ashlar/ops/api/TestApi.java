@@ -1,0 +1,55 @@
+package io.ashlar.ops.api;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.Role;
+import io.ashlar.ops.api.resource.ApiSettings;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** An API instance on loopback, in front of a {@link FakeCluster}. */
+final class TestApi implements AutoCloseable {
+
+    final FakeCluster cluster = new FakeCluster();
+    final ApiClient admin;
+    private final ApiServer server;
+
+    /** The directory becomes the backup store "main". */
+    TestApi(Path directory, Optional<Path> masterKey) {
+        server =
+                new ApiServer(
+                        new HostPort("127.0.0.1", 0),
+                        Optional.empty(),
+                        new ApiSettings(
+                                masterKey, Map.of("main", directory.toString()), Optional.empty()),
+                        new ApiServer.Backend(cluster, Optional.empty(), List::of, List::of));
+        admin = client("admin", Role.ADMIN, "", Quota.NONE);
+    }
+
+    TestApi(Path directory) {
+        this(directory, Optional.empty());
+    }
+
+    ApiClient client(String name, Role role, String prefix, Quota quota) {
+        return ApiClient.of(server.url(), cluster.token(name, role, prefix, quota));
+    }
+
+    ApiClient anonymous() {
+        return new ApiClient(server.url(), Map.of());
+    }
+
+    /** Creates volumes of 1 MiB, each with the snapshot "s". */
+    void createWithSnapshot(String... names) {
+        for (String name : names) {
+            admin.send("POST /v1/volumes {'name':'%s','size':1048576}".formatted(name)).expect(201);
+            admin.send("POST /v1/volumes/%s/snapshots {'name':'s'}".formatted(name)).expect(201);
+        }
+    }
+
+    @Override
+    public void close() {
+        server.close();
+    }
+}

@@ -1,0 +1,85 @@
+package io.ashlar.ops.api;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.Role;
+import io.ashlar.metadata.model.TokenRow;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class TokenCacheTest {
+
+    private static final TokenRow TOKEN =
+            new TokenRow(1, "ci", "hash", Role.VIEWER, "", Quota.NONE, 0, 60_000);
+
+    private final List<TokenRow> tokens = new ArrayList<>(List.of(TOKEN));
+    private long nanos;
+    private int queries;
+    private boolean down;
+    private final TokenCache cache = new TokenCache(this::list, () -> nanos, Runnable::run);
+
+    private Answer.Tokens list() {
+        queries++;
+        if (down) {
+            throw new StorageException(ErrorCode.UNAVAILABLE, "down");
+        }
+        return new Answer.Tokens(
+                List.copyOf(tokens),
+                Collections.nCopies(tokens.size(), Quota.NONE),
+                nanos / 1_000_000);
+    }
+
+    private Optional<TokenRow> findAfter(long millis) {
+        nanos += millis * 1_000_000;
+        return cache.find("hash");
+    }
+
+    @Test
+    void answersFromItsCopyForASecond() {
+        assertEquals(Optional.of(TOKEN), findAfter(0));
+        assertEquals(Optional.of(TOKEN), findAfter(999));
+        assertEquals(1, queries);
+    }
+
+    @Test
+    void refusesARevokedTokenAfterThreeSeconds() {
+        findAfter(0);
+        tokens.clear();
+
+        assertEquals(Optional.empty(), findAfter(3001));
+    }
+
+    @Test
+    void acceptsNoTokenFromAnOldCopyWhileTheGroupIsDown() {
+        findAfter(0);
+        down = true;
+
+        assertEquals(Optional.of(TOKEN), findAfter(2000));
+        assertEquals(
+                ErrorCode.UNAVAILABLE,
+                assertThrows(StorageException.class, () -> findAfter(1001)).code());
+    }
+
+    @Test
+    void acceptsANewTokenAtOnce() {
+        tokens.clear();
+        findAfter(0);
+        tokens.add(TOKEN);
+
+        assertEquals(Optional.of(TOKEN), findAfter(100));
+    }
+
+    @Test
+    void refusesATokenFromTheMomentThatItExpires() {
+        assertEquals(Optional.of(TOKEN), findAfter(59_999));
+        assertEquals(Optional.empty(), findAfter(1));
+    }
+}

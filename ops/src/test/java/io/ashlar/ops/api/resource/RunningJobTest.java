@@ -1,0 +1,102 @@
+package io.ashlar.ops.api.resource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.Catalog;
+import io.ashlar.metadata.model.OperationRow;
+import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.Role;
+import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.action.Tokens;
+import io.ashlar.ops.api.route.TokenClient;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+
+/**
+ * Checks that an attempt whose instance was suspended stops when another has taken its job over.
+ */
+class RunningJobTest {
+
+    private final AtomicLong millis = new AtomicLong(1000);
+    private final Catalog catalog =
+            new Catalog(new ClusterId(new UUID(1, 2)), Duration.ofSeconds(2), millis::get);
+    private final TokenClient caller =
+            new TokenClient(
+                    catalog,
+                    Optional.empty(),
+                    Answers.expect(
+                                    catalog.submit(
+                                            new Command.CreateToken(
+                                                    "t",
+                                                    Tokens.hash("secret"),
+                                                    Role.ADMIN,
+                                                    "",
+                                                    Quota.NONE,
+                                                    Duration.ofDays(1))),
+                                    Answer.Tokens.class)
+                            .tokens()
+                            .getFirst());
+
+    private RunningJob start() {
+        Command command =
+                new Command.StartOperation(
+                        new UUID(5, 6), 7, "revertVolume", "db", UUID.randomUUID());
+        Answer.Operations answer = caller.submit(command, Answer.Operations.class);
+        assertTrue(answer.started());
+        LongSupplier clock = () -> millis.get() * 1_000_000;
+        return new RunningJob(
+                catalog, caller, answer.operations().getFirst(), clock, clock.getAsLong());
+    }
+
+    private static void assertFenced(Executable work) {
+        assertEquals(ErrorCode.FENCED, assertThrows(StorageException.class, work).code());
+    }
+
+    @Test
+    void aReplacedAttemptCanNeitherQueryNorChangeNorFinish() {
+        RunningJob suspended = start();
+        millis.addAndGet(OperationRow.TIMEOUT.toMillis() + 1);
+        RunningJob successor = start();
+
+        assertFenced(() -> suspended.cluster().clusterId());
+        assertFenced(() ->
+                suspended
+                        .cluster()
+                        .submit(new Command.DeleteVolume("db", true), Answer.Done.class));
+        assertFenced(() -> suspended.succeed(JobResult.NONE));
+        assertEquals(new ClusterId(new UUID(1, 2)), successor.cluster().clusterId());
+    }
+
+    @Test
+    void anInterruptedAttemptCannotResume() {
+        RunningJob suspended = start();
+        millis.addAndGet(OperationRow.TIMEOUT.toMillis() + 1);
+
+        assertFenced(() -> suspended.cluster().clusterId());
+        assertFenced(() -> suspended.cluster().submit(new Command.DeleteVolume("db", true), Answer.Done.class));
+    }
+
+    @Test
+    void anAttemptThatCannotRenewIsOverdueBeforeItCountsAsInterrupted() {
+        RunningJob job = start();
+        millis.addAndGet(OperationRow.TIMEOUT.toMillis() * 2 / 3);
+        assertTrue(job.isOverdue());
+
+        job.renew();
+
+        assertFalse(job.isOverdue());
+    }
+}
