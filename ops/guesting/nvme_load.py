@@ -10,13 +10,13 @@ from nvme_host import LIMIT, Host, Publication
 # Loops, not a run time: only then does fio compare the sequence numbers in its blocks, which
 # reveal an old version of a block.
 COMMON = ("--ioengine=libaio --direct=1 --rw=randwrite --loops=1000000 --randrepeat=0"
-          " --verify=crc32c --verify_backlog=16 --verify_fatal=1 --verify_state_save=0 --thread")
+          " --verify=crc32c --verify_fatal=1 --verify_state_save=0 --thread")
 # The small writes carry their data in the command, and the large ones wait for an R2T. The rates
 # leave processor time for the guest's kernel and for the servers.
-JOBS = ("--bs=4k --iodepth=4 --size=256k --fsync=16 --rate_iops=5",
-        "--bs=64k --iodepth=2 --size=512k --offset=256k --rate_iops=1")
-# More than can be in flight.
-PROGRESS_WRITES = 15
+JOBS = ("--bs=4k --iodepth=4 --size=256k --fsync=16 --rate_iops=5 --verify_backlog=16",
+        "--bs=64k --iodepth=2 --size=512k --offset=256k --rate_iops=1 --verify_backlog=2")
+# More than can be in flight, and enough for both jobs to verify some.
+PROGRESS_WRITES = 30
 PROGRESS_POLL_SECONDS = 2
 
 
