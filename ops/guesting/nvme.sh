@@ -112,11 +112,12 @@ fio_runs() {
   return 1
 }
 
-# Makes /debian a complete root file system.
+# Makes /debian a complete root file system. No udev runs, so udevadm has nothing to wait for.
 prepare_chroot() {
   mkdir -p /debian/proc /debian/sys /debian/dev /debian/tmp /debian/run /debian/etc/nvme &&
     ln -s gawk /debian/usr/bin/awk &&
     ln -s bash /debian/usr/bin/sh &&
+    ln -sf true /debian/usr/bin/udevadm &&
     ln -s /proc/self/fd /dev/fd &&
     ln -s /proc/self/fd/0 /dev/stdin &&
     cp /etc/nvme/* /debian/etc/nvme/ &&

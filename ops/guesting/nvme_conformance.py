@@ -4,13 +4,14 @@ import collections
 import dataclasses
 import os
 import pathlib
+import re
 import shutil
 
 import nvme_parts
 import parts
 from attached import scenario
 from cluster import Failed, run
-from nvme_host import CLUSTER, DIGESTS, HOST_ID, HOST_NQN, boot
+from nvme_host import CLUSTER, DIGESTS, HOST_ID, HOST_NQN, Host, boot
 from stage import Stage
 
 PDU_TYPES = {"0": "ICReq", "1": "ICResp", "4": "CapsuleCommand", "5": "CapsuleResponse",
@@ -20,6 +21,7 @@ GOOD_DIGEST = "1"
 
 # The other tests need Linux's own target, a PCI device, or a feature that Ashlar lacks.
 BLKTESTS = "003 004 005 006 008 010 012 014 018 019 021 022 023 025 026 027 028 029 040 047"
+XFS_BLKTEST = "012"  # it needs a larger image than the others
 BLKTEST_LIMIT = 1800
 # blktests requires the module of Linux's own target, even if it does not use it.
 BLKTEST_PROGRAMS = dataclasses.replace(nvme_parts.EXTENDED,
@@ -87,18 +89,23 @@ def nvme_blktests(stage: Stage) -> None:
                 f" ASHLAR_ADDRESS={address.host} ASHLAR_PORT={address.port}"
                 f" ASHLAR_UUID={volume.uuid} ASHLAR_SUBSYSTEM={volume.subsystem}"
                 " NVME_TARGET_CONTROL=/blktests-target NVMET_TRTYPES=tcp")
-        failed = []
-        for number in os.environ.get("BLKTESTS_ONLY", BLKTESTS).split():
-            size = "350M" if number == "012" else "64M"  # 012 needs that much for XFS
-            check = f"cd /blktests && NVME_IMG_SIZE={size} ./check nvme/{number}"
-            printed = host.do(f"chroot /debian /usr/bin/bash -c '{check}' </dev/null 2>&1 | cat",
-                              BLKTEST_LIMIT)
-            passed = "[passed]" in printed and "[failed]" not in printed
-            stage.say(f"nvme/{number} passed" if passed else printed)
-            if not passed:
-                failed.append(number)
-    if failed:
-        raise Failed(f"these tests of blktests did not pass: {' '.join(failed)}")
+        numbers = os.environ.get("BLKTESTS_ONLY", BLKTESTS).split()
+        passed = run_blktests(host, [n for n in numbers if n != XFS_BLKTEST], "64M")
+        passed += run_blktests(host, [n for n in numbers if n == XFS_BLKTEST], "350M")
+    stage.say(f"passed: {' '.join(sorted(passed))}")
+    if failed := [number for number in numbers if number not in passed]:
+        raise Failed(f"these tests of blktests did not pass (see guest.log): {' '.join(failed)}")
+
+
+def run_blktests(host: Host, numbers: list[str], size: str) -> list[str]:
+    """Returns those that have passed."""
+    if not numbers:
+        return []
+    tests = " ".join(f"nvme/{number}" for number in numbers)
+    check = f"cd /blktests && NVME_IMG_SIZE={size} ./check {tests}"
+    printed = host.do(f"chroot /debian /usr/bin/bash -c '{check}' </dev/null 2>&1 | cat",
+                      BLKTEST_LIMIT)
+    return re.findall(r"^nvme/(\d+) .*\[passed\]$", printed, re.MULTILINE)
 
 
 # Debian has no package of blktests, so this scenario exists only if its sources are given.
