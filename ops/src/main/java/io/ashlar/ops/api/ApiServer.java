@@ -65,13 +65,14 @@ public final class ApiServer implements AutoCloseable {
                                         client.ask(new Query.ListTokens()), Answer.Tokens.class),
                         System::nanoTime,
                         Thread::startVirtualThread);
-        Dispatcher dispatcher =
+        Admission admission = new Admission(MAX_IN_FLIGHT, MAX_IN_FLIGHT_PER_TOKEN);
+ Dispatcher dispatcher =
                 new Dispatcher(
                         Routes.byTag(settings, jobs, backend.probePeers),
                         new ConsoleMount(
                                 new ConsoleSite(new ClusterWatch(client, backend.knownPeers))),
                         tokens,
-                        new Admission(MAX_IN_FLIGHT, MAX_IN_FLIGHT_PER_TOKEN),
+                        admission,
                         token -> new TokenClient(client, backend.tls, token),
                         metrics.registry());
         try {
@@ -81,8 +82,7 @@ public final class ApiServer implements AutoCloseable {
             client.close();
             throw e;
         }
-        metrics.registry().registerGauge("api.connections", listener::connections);
-        metrics.registry().registerGauge("api.jobs", jobs::running);
+        metrics.show("api", url(), ApiReading.class, () -> new ApiReading(listener.connections(), admission.inFlight(), jobs.running()));
     }
 
     /**

@@ -67,7 +67,7 @@ final class Dispatcher {
         this.requests = metrics.meter("api.requests");
         this.unauthenticated = metrics.meter("api.unauthenticated");
         this.failures = metrics.meter("api.failures");
-        metrics.registerGauge("api.in_flight", admission::inFlight);
+        
     }
 
     void handle(Request request, Responder out) {
