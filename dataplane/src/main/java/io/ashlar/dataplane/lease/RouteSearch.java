@@ -117,6 +117,7 @@ final class RouteSearch {
 
     private void contactHolder(String held, Optional<VolumeView> found) {
         found.ifPresent(view -> missing = MissingMirrors.of(view));
+        found.ifPresent(view -> host.named(view.volume()));
         Optional<Holder> other =
                 found.flatMap(view -> view.volume().lease().holder())
                         .filter(holder -> !context.isSelf(holder.server()));

@@ -46,6 +46,9 @@ public final class VolumeHost {
     /** The volume's former names in the newest rows that were read. */
     private List<String> formerNames = List.of();
 
+    /** The lease epoch of the row that the names are from. */
+    private long namesEpoch;
+
     /** Whether the lease is wanted only to maintain mirrors, not for clients. */
     private boolean maintenanceOnly;
 
@@ -97,9 +100,13 @@ public final class VolumeHost {
         return name;
     }
 
+    /** Ignores a row from an earlier epoch, which may have a name that was freed since. */
     void named(VolumeRow row) {
-        name = row.name();
-        formerNames = row.formerNames();
+        if (row.lease().epoch() >= namesEpoch) {
+            namesEpoch = row.lease().epoch();
+            name = row.name();
+            formerNames = row.formerNames();
+        }
     }
 
     /** Returns an earlier row of the volume with the names that were read last. */

@@ -31,13 +31,15 @@ public final class OperationCodec {
     public static Rows.StoredOperation encode(StoredOperation stored) {
         return Rows.StoredOperation.newBuilder()
                 .setRow(encode(stored.row()))
-                .setStarter(IdCodec.uuid(stored.starter())).setVolumeId(stored.volumeId())
+                .setStarter(IdCodec.uuid(stored.starter()))
+                .setVolumeId(stored.volumeId())
                 .build();
     }
 
     /** Converts from protobuf. */
     public static StoredOperation decode(Rows.StoredOperation p) {
-        return new StoredOperation(decode(p.getRow()), IdCodec.uuid(p.getStarter()), p.getVolumeId());
+        return new StoredOperation(
+                decode(p.getRow()), IdCodec.uuid(p.getStarter()), p.getVolumeId());
     }
 
     private static Rows.OperationRow encode(OperationRow row) {

@@ -21,6 +21,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
@@ -112,6 +113,10 @@ class NamingTest {
         cluster.accepted(new Command.PublishVolume("new", "node", false, false));
         cluster.refused(IN_USE, force("new", "newer"));
         cluster.accepted(new Command.UnpublishVolume("new", "", 0));
+
+        cluster.accepted(new Command.ExpireServer(server(1), 1));
+        cluster.refused(ErrorCode.CONFLICT, force("new", "new"));
+        cluster.accepted(new Command.ReturnServer(server(1), 1));
 
         cluster.accepted(force("new", "new"));
         assertNotEquals(db, cluster.make("db"));

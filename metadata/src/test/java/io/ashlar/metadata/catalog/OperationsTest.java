@@ -38,8 +38,13 @@ class OperationsTest {
     }
 
     /** Operation 1 is on the volume a-db, and each other one has a volume of its own. */
- private Command start(long operation, long starter) { String volume = operation == 1 ? "a-db" : "a-db-" + operation;
- return keyed(token, operation, new Command.StartOperation(id(operation), 1, "restore", volume, id(starter))); }
+    private Command start(long operation, long starter) {
+        String volume = operation == 1 ? "a-db" : "a-db-" + operation;
+        return keyed(
+                token,
+                operation,
+                new Command.StartOperation(id(operation), 1, "restore", volume, id(starter)));
+    }
 
     private boolean starts(long operation, long starter) {
         return ((Answer.Operations) cluster.accepted(start(operation, starter))).started();

@@ -77,10 +77,12 @@ public final class BackupCreation {
             return made.get();
         }
         VolumeView view = cluster.volume(volume);
- if (view.volume().labels().containsKey(RepeatableRestore.RESTORING)) {
-   throw new StorageException(ErrorCode.CONFLICT, "volume '" + volume + "' is only partly restored, so it is not backed up");
- }
- if (view.namedSnapshots().stream()
+        if (view.volume().labels().containsKey(RepeatableRestore.RESTORING)) {
+            throw new StorageException(
+                    ErrorCode.CONFLICT,
+                    "volume '" + volume + "' is only partly restored, so it is not backed up");
+        }
+        if (view.namedSnapshots().stream()
                 .noneMatch(row -> row.name().equals(temporary.snapshot()))) {
             take(temporary);
         }

@@ -77,7 +77,7 @@ public final class BackupRestore {
         Optional<VolumeRow> existing = cluster.findVolume(name);
         if (existing.isEmpty()) {
             VolumeId id = create(name, policy, blockBytes, labels);
- new NewVolumeGuard(name, () -> delete(id), errors).fill(() -> write(name, false));
+            new NewVolumeGuard(name, () -> delete(id), errors).fill(() -> write(name, id, false));
             return report(name, Optional.empty());
         }
         OverwritePolicy options =
@@ -93,10 +93,10 @@ public final class BackupRestore {
                     "volume '%s' exists, and a restore does not change its device class, strict zones or minimum number of copies: use 'ashlar volume set'"
                             .formatted(name));
         }
-        OverwriteGuard guard = new OverwriteGuard(cluster, name, warnings);
+        OverwriteGuard guard = new OverwriteGuard(cluster, existing.get(), warnings);
         Optional<SnapshotName> saved = guard.prepare("restore", options, () -> verify(name));
         try {
-            write(name, true);
+            write(name, existing.get().id(), true);
         } catch (RuntimeException | OutOfMemoryError e) {
             throw guard.partial(e, "restored", saved);
         }
@@ -146,11 +146,14 @@ public final class BackupRestore {
                     "volume '%s' was encrypted when it was saved: add --master-key FILE to encrypt the new one"
                             .formatted(backup.volume()));
         }
-        return new VolumeCreation(cluster, labels).create(name, backup.size(), 0, policy, blockBytes).volume().id();
+        return new VolumeCreation(cluster, labels)
+                .create(name, backup.size(), 0, policy, blockBytes)
+                .volume()
+                .id();
     }
 
-    private void write(String name, boolean zeroFirst) {
-        try (BulkClient volume = new VolumeExports(cluster).attach(name)) {
+    private void write(String name, VolumeId id, boolean zeroFirst) {
+        try (BulkClient volume = new VolumeExports(cluster).attach(name, id)) {
             if (zeroFirst) {
                 volume.zero(0, volume.bytes());
             }

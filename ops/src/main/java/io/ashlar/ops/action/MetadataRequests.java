@@ -29,6 +29,21 @@ public interface MetadataRequests {
         return ask(new Query.ShowVolume(name), Answer.Volume.class).view();
     }
 
+    /**
+     * Reads a volume by name again.
+     *
+     * @throws StorageException {@code CONFLICT} if another volume has taken the name
+     */
+    default VolumeView volume(String name, VolumeId expected) {
+        VolumeView view = volume(name);
+        if (!view.volume().id().equals(expected)) {
+            throw new StorageException(
+                    ErrorCode.CONFLICT,
+                    "another volume has taken the name '" + name + "' meanwhile");
+        }
+        return view;
+    }
+
     /** Reads a volume by name for its snapshots, which may have outlived it. */
     default VolumeView volumeOrRetained(String name) {
         return ask(new Query.ShowVolume(name, true), Answer.Volume.class).view();

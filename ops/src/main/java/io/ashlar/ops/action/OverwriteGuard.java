@@ -3,12 +3,14 @@ package io.ashlar.ops.action;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,11 +42,14 @@ public final class OverwriteGuard {
 
     private final ClusterAccess cluster;
     private final String volume;
+    private final VolumeId id;
     private final Consumer<String> warnings;
 
-    public OverwriteGuard(ClusterAccess cluster, String volume, Consumer<String> warnings) {
+    /** Each step fails if another volume has taken the name of this one. */
+    public OverwriteGuard(ClusterAccess cluster, VolumeRow volume, Consumer<String> warnings) {
         this.cluster = cluster;
-        this.volume = volume;
+        this.volume = volume.name();
+        this.id = volume.id();
         this.warnings = warnings;
     }
 
@@ -66,8 +71,9 @@ public final class OverwriteGuard {
             return Optional.empty();
         }
         checkSource.run();
+        requireUnpublished(); // the check may have taken hours
         if (!options.force()) {
-            awaitUnused(); // the check may have taken hours
+            awaitUnused();
         }
         return options.keepsSnapshot() ? Optional.of(keepSnapshot(command)) : Optional.empty();
     }
@@ -146,7 +152,7 @@ public final class OverwriteGuard {
     }
 
     private VolumeView view() {
-        return cluster.volume(volume);
+        return cluster.volume(volume, id);
     }
 
     /** Returns the exception for a command that failed after overwriting part of the volume. */

@@ -87,12 +87,16 @@ public final class SnapshotCreation {
         try {
             return awaitTaken(names, planned);
         } catch (AbortedException e) {
-            throw new StorageException(ErrorCode.CONFLICT, e.getMessage() + "; try again with a new key", e);
+            throw new StorageException(
+                    ErrorCode.CONFLICT, e.getMessage() + "; try again with a new key", e);
         } catch (StorageException e) {
             if (e.code() != ErrorCode.UNAVAILABLE) {
                 throw e;
             }
-            throw new StorageException(e.code(), e.getMessage() + "; it may still be taken: repeat the request with its key", e);
+            throw new StorageException(
+                    e.code(),
+                    e.getMessage() + "; it may still be taken: repeat the request with its key",
+                    e);
         }
     }
 

@@ -22,13 +22,17 @@ public final class SnapshotRevert {
     public RevertReport run(SnapshotName name, boolean force) {
         VolumeExports snapshots = new VolumeExports(cluster);
         SnapshotSource before = snapshots.source(name.toString());
-        OverwriteGuard guard = new OverwriteGuard(cluster, name.volume(), warnings);
+        OverwriteGuard guard =
+                new OverwriteGuard(
+                        cluster,
+                        cluster.volume(name.volume(), before.snapshot().volume()).volume(),
+                        warnings);
         guard.requireUnpublished();
         if (!force) {
             guard.awaitUnused();
         }
         SnapshotName saved = guard.keepSnapshot("revert");
-        try (BulkClient volume = snapshots.attach(name.volume())) {
+        try (BulkClient volume = snapshots.attach(name.volume(), before.snapshot().volume())) {
             long bytes = Reversion.run(snapshots.source(saved.toString()), before, volume);
             return new RevertReport(name.toString(), bytes, saved.toString());
         } catch (RuntimeException | OutOfMemoryError e) {

@@ -3,6 +3,7 @@ package io.ashlar.ops.action;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ExtentRow;
@@ -60,8 +61,8 @@ public final class VolumeExports {
     }
 
     /** Attaches to a volume, preferably at its coordinator. */
-    BulkClient attach(String volume) {
-        VolumeView view = cluster.volume(volume);
+    BulkClient attach(String volume, VolumeId id) {
+        VolumeView view = cluster.volume(volume, id);
         Predicate<VolumeView> same = now -> now.volume().id().equals(view.volume().id());
         BulkClient client = BulkClient.attach(export(view, volume, same), List.of());
         try {

@@ -66,7 +66,7 @@ public final class ApiServer implements AutoCloseable {
                         System::nanoTime,
                         Thread::startVirtualThread);
         Admission admission = new Admission(MAX_IN_FLIGHT, MAX_IN_FLIGHT_PER_TOKEN);
- Dispatcher dispatcher =
+        Dispatcher dispatcher =
                 new Dispatcher(
                         Routes.byTag(settings, jobs, backend.probePeers),
                         new ConsoleMount(
@@ -82,7 +82,11 @@ public final class ApiServer implements AutoCloseable {
             client.close();
             throw e;
         }
-        metrics.show("api", url(), ApiReading.class, () -> new ApiReading(listener.connections(), admission.inFlight(), jobs.running()));
+        metrics.show(
+                "api",
+                url(),
+                ApiReading.class,
+                () -> new ApiReading(listener.connections(), admission.inFlight(), jobs.running()));
     }
 
     /**

@@ -67,7 +67,6 @@ final class Dispatcher {
         this.requests = metrics.meter("api.requests");
         this.unauthenticated = metrics.meter("api.unauthenticated");
         this.failures = metrics.meter("api.failures");
-        
     }
 
     void handle(Request request, Responder out) {

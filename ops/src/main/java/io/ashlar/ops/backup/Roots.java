@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -161,17 +162,21 @@ record Roots(
     }
 
     /**
-     * Sorts roots by cluster, then by volume, then by age, the oldest first. Within a cluster, a
-     * later volume has a higher id. Clusters are ordered by the sequence number of their last
-     * backup. Timestamps decide only between roots of earlier releases, which have no sequence
-     * number.
+     * Sorts roots by cluster, then by volume, then by age, the oldest first. Clusters and volumes
+     * are ordered by the sequence number of their last backup, because a rename can give a name to
+     * an older volume. Roots of earlier releases have no sequence number: timestamps then decide
+     * between clusters, and ids between volumes.
      */
     private static List<Root> sorted(List<Root> roots) {
         Comparator<Root> made =
                 Comparator.comparingLong(Root::sequence)
                         .thenComparingLong(root -> root.backup().atMillis());
+        Map<Root.Identity, Long> lastSequence =
+                roots.stream().collect(Collectors.toMap(Root::identity, Root::sequence, Math::max));
         Comparator<Root> inCluster =
-                Comparator.comparingLong((Root root) -> root.backup().volumeId())
+                Comparator.comparingLong(
+                                (Root root) -> lastSequence.getOrDefault(root.identity(), 0L))
+                        .thenComparingLong(root -> root.backup().volumeId())
                         .thenComparing(Root.OLDEST_FIRST);
         return roots.stream()
                 .collect(Collectors.groupingBy(root -> root.backup().cluster()))

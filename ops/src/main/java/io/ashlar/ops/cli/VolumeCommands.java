@@ -502,7 +502,8 @@ final class VolumeCommands {
                         .importFrom(
                                 file,
                                 format,
-                                new OverwriteGuard(session, name, warnings),
+                                new OverwriteGuard(
+                                        session, session.volume(name).volume(), warnings),
                                 options.policy()));
         warnings.succeeded();
     }

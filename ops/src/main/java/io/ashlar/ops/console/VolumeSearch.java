@@ -61,7 +61,8 @@ record VolumeSearch(String after, List<String> words) {
         }
         StringBuilder text = new StringBuilder(volume.name()).append(' ').append(volume.health());
         volume.coordinator().ifPresent(server -> text.append(' ').append(server));
-        volume.labels().forEach((key, value) -> text.append(' ').append(key).append('=').append(value));
+        volume.labels()
+                .forEach((key, value) -> text.append(' ').append(key).append('=').append(value));
         return words.stream().allMatch(text.toString().toLowerCase(Locale.ROOT)::contains);
     }
 }

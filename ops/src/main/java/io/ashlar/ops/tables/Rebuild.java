@@ -208,7 +208,7 @@ public final class Rebuild {
             if (owners.containsKey(name)) {
                 name = "%s.%d".formatted(name, id);
                 reasons.add(
-                        "volume %d, which is newer, has the same name: this one would be recovered as '%s'"
+                        "volume %d, which is newer, has the same name: this one would be recovered as '%s'. After a rename, either may be the one in use"
                                 .formatted(owners.get(volume.name()), name));
             }
             boolean acceptable = volume.flaws().isEmpty();

@@ -162,8 +162,11 @@ final class FakeCluster implements MetadataClient {
 
     @Override
     public synchronized Answer ask(Query query) {
-        if (failing.remove(query.getClass())) { throw new StorageException(ErrorCode.UNAVAILABLE, "no answer"); }
- return catalog.ask(query); }
+        if (failing.remove(query.getClass())) {
+            throw new StorageException(ErrorCode.UNAVAILABLE, "no answer");
+        }
+        return catalog.ask(query);
+    }
 
     @Override
     public void close() {}

@@ -123,7 +123,8 @@ class IdempotencyTest {
     void aFailedRequestKeepsTheSnapshotThatItsRepetitionMayHaveReported() {
         api.cluster.failNext(Query.ReadVolume.class);
 
-        keyed.send("POST /v1/volumes/db/snapshots {'name':'new'}").expectProblem(503, "UNAVAILABLE", "with its key");
+        keyed.send("POST /v1/volumes/db/snapshots {'name':'new'}")
+                .expectProblem(503, "UNAVAILABLE", "with its key");
 
         assertEquals(List.of("s", "new"), api.admin.list("/v1/volumes/db/snapshots", "name"));
     }
@@ -147,7 +148,8 @@ class IdempotencyTest {
         api.admin.send("DELETE /v1/volumes/db?snapshots=true").expect(204);
         api.createWithSnapshot("db");
 
-        keyed.send("POST /v1/volumes/db/snapshots/missing/revert").expectProblem(409, "CONFLICT", "another volume");
+        keyed.send("POST /v1/volumes/db/snapshots/missing/revert")
+                .expectProblem(409, "CONFLICT", "another volume");
     }
 
     @Test

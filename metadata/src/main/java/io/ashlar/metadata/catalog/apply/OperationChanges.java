@@ -31,7 +31,9 @@ final class OperationChanges {
                                         && before.attempt() == row.attempt() - 1
                                         && OperationRule.mayRestart(before, now))
                         .orElse(row.attempt() == 1);
-        if (!isNext || OperationRule.isBusy(tables, row.token(), now) || OperationRule.isInUse(tables, row.volume(), now)) {
+        if (!isNext
+                || OperationRule.isBusy(tables, row.token(), now)
+                || OperationRule.isInUse(tables, row.volume(), now)) {
             return new Stale("operation " + row.id() + " or another one started meanwhile");
         }
         tables.operations().put(e.operation().key(), e.operation());

@@ -140,9 +140,10 @@ final class DelegationPlans {
     }
 
     private void checkAttempt(OperationAttempt attempt) {
-        if (!OperationRule.mayWork(tables, attempt, nowMillis) || OperationRule.find(tables, attempt.operation())
-                .filter(found -> found.row().token() == token.id())
-                .isEmpty()) {
+        if (!OperationRule.mayWork(tables, attempt, nowMillis)
+                || OperationRule.find(tables, attempt.operation())
+                        .filter(found -> found.row().token() == token.id())
+                        .isEmpty()) {
             throw OperationPlans.fenced(attempt);
         }
     }

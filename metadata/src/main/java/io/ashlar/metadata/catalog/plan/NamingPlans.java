@@ -14,6 +14,8 @@ import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Map;
@@ -45,12 +47,13 @@ final class NamingPlans {
             return unchanged(tables, volume.id());
         }
         VolumePlans.checkName("volume", c.newName());
- OperationPlans.checkNoJob(tables, c.name(), leader.clockMillis());
+        OperationPlans.checkNoJob(tables, c.name(), leader.clockMillis());
         if (!volume.answersTo(c.newName())) {
             VolumePlans.checkUnused(tables, c.newName());
         }
         if (c.force()) {
             checkIdle(tables, volume);
+            checkAllServersAlive(tables);
         } else {
             checkMayKeepName(volume, c.newName());
         }
@@ -66,6 +69,18 @@ final class NamingPlans {
                     ErrorCode.IN_USE,
                     "the old names of volume '%s' cannot be freed while %s, because a client could reconnect to another volume: wait until that ends, or rename it without --force"
                             .formatted(volume.name(), user.get()));
+        }
+    }
+
+    /** A server that is cut off may run an earlier version, which never forgets a cached name. */
+    private static void checkAllServersAlive(TablesView tables) {
+        for (ServerRow server : tables.servers().rows()) {
+            if (server.state() != ServerState.ALIVE) {
+                throw new Refusal(
+                        ErrorCode.CONFLICT,
+                        "names cannot be freed while server '%s' is down: start or remove it, or rename without --force"
+                                .formatted(server.id()));
+            }
         }
     }
 

@@ -40,10 +40,10 @@ final class OperationPlans {
             }
         }
         if (stored.filter(found -> OperationRule.isReplaced(tables, found)).isPresent()) {
- throw replaced(c.volume());
- }
- checkNoJob(tables, c.volume(), now);
- if (OperationRule.isBusy(tables, token.id(), now)) {
+            throw replaced(c.volume());
+        }
+        checkNoJob(tables, c.volume(), now);
+        if (OperationRule.isBusy(tables, token.id(), now)) {
             throw new Refusal(
                     ErrorCode.IN_USE,
                     "token '%s' has %d running operations, which is the maximum: try again when one has ended"
@@ -63,19 +63,29 @@ final class OperationPlans {
                         Optional.empty(),
                         before.map(OperationRow::createdAtMillis).orElse(now),
                         now);
-        long volumeId = stored.map(StoredOperation::volumeId).orElseGet(() -> OperationRule.volumeId(tables, c.volume()));
- return new Proposed(new Event.OperationStarted(new StoredOperation(row, c.starter(), volumeId))); }
+        long volumeId =
+                stored.map(StoredOperation::volumeId)
+                        .orElseGet(() -> OperationRule.volumeId(tables, c.volume()));
+        return new Proposed(
+                new Event.OperationStarted(new StoredOperation(row, c.starter(), volumeId)));
+    }
 
- /** Two jobs could mix their writes, and a job would lose track of a volume that is renamed. */
- static void checkNoJob(TablesView tables, String volume, long now) {
-   if (OperationRule.isInUse(tables, volume, now)) {
-     throw new Refusal(ErrorCode.IN_USE, "a job of the API is working on volume '%s': try again when it has ended".formatted(volume));
-   }
- }
+    /** Two jobs could mix their writes, and a job would lose track of a volume that is renamed. */
+    static void checkNoJob(TablesView tables, String volume, long now) {
+        if (OperationRule.isInUse(tables, volume, now)) {
+            throw new Refusal(
+                    ErrorCode.IN_USE,
+                    "a job of the API is working on volume '%s': try again when it has ended"
+                            .formatted(volume));
+        }
+    }
 
- private static Refusal replaced(String volume) {
-   return new Refusal(ErrorCode.CONFLICT, "another volume has taken the name '%s' since this job was first started".formatted(volume));
- }
+    private static Refusal replaced(String volume) {
+        return new Refusal(
+                ErrorCode.CONFLICT,
+                "another volume has taken the name '%s' since this job was first started"
+                        .formatted(volume));
+    }
 
     static Decision update(TablesView tables, LeaderView leader, Command.UpdateOperation c) {
         if (!(c.progress() >= 0 && c.progress() <= 1)
@@ -85,11 +95,13 @@ final class OperationPlans {
                     "an operation's progress must be from 0 to 1, and its result at most %d bytes"
                             .formatted(OperationRow.MAX_RESULT_BYTES));
         }
-        Optional<StoredOperation> running = OperationRule.running(tables, c.attempt(), leader.clockMillis());
- if (running.isPresent()) {
-   if (c.state() == OperationRow.State.RUNNING && OperationRule.isReplaced(tables, running.get())) {
-     throw replaced(running.get().row().volume());
-   }
+        Optional<StoredOperation> running =
+                OperationRule.running(tables, c.attempt(), leader.clockMillis());
+        if (running.isPresent()) {
+            if (c.state() == OperationRow.State.RUNNING
+                    && OperationRule.isReplaced(tables, running.get())) {
+                throw replaced(running.get().row().volume());
+            }
             return new Proposed(
                     new Event.OperationUpdated(
                             c.attempt(),
@@ -101,7 +113,8 @@ final class OperationPlans {
         }
         return OperationRule.find(tables, c.attempt().operation())
                 .map(StoredOperation::row)
-                .filter(row -> row.attempt() == c.attempt().attempt() && row.state() == c.state()).filter(row -> row.state() != OperationRow.State.RUNNING)
+                .filter(row -> row.attempt() == c.attempt().attempt() && row.state() == c.state())
+                .filter(row -> row.state() != OperationRow.State.RUNNING)
                 .map(_ -> new Answered(new Answer.Done()))
                 .orElseThrow(() -> fenced(c.attempt()));
     }

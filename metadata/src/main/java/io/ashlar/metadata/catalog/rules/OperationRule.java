@@ -36,7 +36,8 @@ public final class OperationRule {
      * Returns the operation if this attempt of it is running. An attempt that counts as interrupted
      * never runs again, because users may have acted on that.
      */
-    public static Optional<StoredOperation> running(TablesView tables, OperationAttempt attempt, long nowMillis) {
+    public static Optional<StoredOperation> running(
+            TablesView tables, OperationAttempt attempt, long nowMillis) {
         return find(tables, attempt.operation())
                 .filter(found -> found.row().attempt() == attempt.attempt())
                 .filter(found -> isActive(found.row(), nowMillis));
@@ -44,7 +45,9 @@ public final class OperationRule {
 
     /** Whether this attempt is running, and no other volume has taken its volume's name. */
     public static boolean mayWork(TablesView tables, OperationAttempt attempt, long nowMillis) {
-        return running(tables, attempt, nowMillis).filter(found -> !isReplaced(tables, found)).isPresent();
+        return running(tables, attempt, nowMillis)
+                .filter(found -> !isReplaced(tables, found))
+                .isPresent();
     }
 
     /** Whether another volume has taken the name of the operation's volume. */
@@ -62,11 +65,13 @@ public final class OperationRule {
     public static boolean isInUse(TablesView tables, String volume, long nowMillis) {
         List<OperationRow> found = new ArrayList<>();
         if (!volume.isEmpty()) {
-            tables.operations().scan((_, stored) -> {
-                if (stored.row().volume().equals(volume) && isActive(stored.row(), nowMillis)) {
-                    found.add(stored.row());
-                }
-            });
+            tables.operations()
+                    .scan((_, stored) -> {
+                        if (stored.row().volume().equals(volume)
+                                && isActive(stored.row(), nowMillis)) {
+                            found.add(stored.row());
+                        }
+                    });
         }
         return !found.isEmpty();
     }

@@ -42,9 +42,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private final BiConsumer<Request, Responder> handler;
     private State state = State.IDLE;
 
-/** The running handlers. They keep a closed connection's place, because they hold memory. */
- private int handlers;
-
+    /** The running handlers. They keep a closed connection's place, because they hold memory. */
+    private int handlers;
 
     private Optional<RequestReader> reader = Optional.empty();
     private Optional<Future<?>> timer = Optional.empty();
@@ -132,7 +131,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         state = State.HANDLING;
         cancelTimer();
         table.busy(this);
- handlers++;
+        handlers++;
         ChannelResponder responder =
                 new ChannelResponder(
                         channel, limits.writeTime(), complete.keepsAlive(), this::answered);
@@ -141,7 +140,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                 handler.accept(request, responder);
             } finally {
                 responder.finish();
- handlerEnded();
+                handlerEnded();
             }
         });
     }
@@ -149,10 +148,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     /** Runs on the handler's thread. */
     private void handlerEnded() {
         if (!channel.eventLoop().isShuttingDown()) {
-            channel.eventLoop().execute(() -> {
-                handlers--;
-                leaveIfUnused();
-            });
+            channel.eventLoop()
+                    .execute(() -> {
+                        handlers--;
+                        leaveIfUnused();
+                    });
         }
     }
 
@@ -201,7 +201,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     public void channelInactive(ChannelHandlerContext context) {
         state = State.CLOSING;
         cancelTimer();
- leaveIfUnused();
+        leaveIfUnused();
     }
 
     /** Logs nothing: the message of a TLS error quotes the bytes, which may contain a token. */

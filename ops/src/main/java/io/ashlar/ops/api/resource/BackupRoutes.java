@@ -160,7 +160,17 @@ final class BackupRoutes {
     private Job start(Call call, String volume, BiFunction<RunningJob, Backups, JobResult> work) {
         BackupStoreAccess store = store(call);
         return jobs.startCopy(
-                call, volume, job -> store.use(job::warn, backups -> work.apply(job, backups.forJob(job.cluster().clusterId() + "-" + job.id(), job.attempt()))));
+                call,
+                volume,
+                job ->
+                        store.use(
+                                job::warn,
+                                backups ->
+                                        work.apply(
+                                                job,
+                                                backups.forJob(
+                                                        job.cluster().clusterId() + "-" + job.id(),
+                                                        job.attempt()))));
     }
 
     private Job create(Call call, NewBackup wanted) {
@@ -190,21 +200,33 @@ final class BackupRoutes {
 
     private Job delete(Call call) {
         SnapshotName name = name(call);
-        return start(call, name.volume(), (job, backups) -> {
-            if (job.attempt() > 1 && !existedAt(job.createdAt(), backups, name)) {
-                return JobResult.NONE;
-            }
-            // The store knows no tokens, so this command checks the token and records the event.
-            job.cluster().submit(new Command.RecordRequest(name.volume(), "backup " + name + " is being deleted"), Answer.Done.class);
-            return JobResult.ofBytes(backups.delete(name.volume(), name.snapshot()).bytes());
-        });
+        return start(
+                call,
+                name.volume(),
+                (job, backups) -> {
+                    if (job.attempt() > 1 && !existedAt(job.createdAt(), backups, name)) {
+                        return JobResult.NONE;
+                    }
+                    // The store knows no tokens, so this command checks the token and records the
+                    // event.
+                    job.cluster()
+                            .submit(
+                                    new Command.RecordRequest(
+                                            name.volume(), "backup " + name + " is being deleted"),
+                                    Answer.Done.class);
+                    return JobResult.ofBytes(
+                            backups.delete(name.volume(), name.snapshot()).bytes());
+                });
     }
 
     /** Whether the backup exists, and is not a later one of the same name. */
     private static boolean existedAt(Instant time, Backups backups, SnapshotName name) {
         Backups.Listing all = backups.listing(Optional.of(name.volume()));
         return all.unreadable().stream().anyMatch(root -> root.name().equals(name.snapshot()))
-                || all.backups().stream().anyMatch(backup -> backup.name().equals(name.snapshot()) && backup.atMillis() <= time.toEpochMilli());
+                || all.backups().stream()
+                        .anyMatch(backup ->
+                                backup.name().equals(name.snapshot())
+                                        && backup.atMillis() <= time.toEpochMilli());
     }
 
     private Job verify(Call call) {

@@ -42,7 +42,11 @@ final class JobRoutes {
     private static Page<Job> list(Call call) {
         Answer.Operations all =
                 call.cluster()
-                        .ask(new Query.ListOperations(Optional.empty(), call.token().prefix().isEmpty() ? 0 : call.token().id()), Answer.Operations.class);
+                        .ask(
+                                new Query.ListOperations(
+                                        Optional.empty(),
+                                        call.token().prefix().isEmpty() ? 0 : call.token().id()),
+                                Answer.Operations.class);
         return call.paging()
                 .of(
                         all.operations(),

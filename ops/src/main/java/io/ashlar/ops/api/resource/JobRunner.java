@@ -66,8 +66,10 @@ public final class JobRunner implements AutoCloseable {
                                 ErrorCode.UNAVAILABLE, "the job was stopped before its turn", e);
                     }
                     try {
- job.renew(); // checks that the name still means the same volume
- return work.apply(job); } finally { copySlot.release();
+                        job.renew(); // checks that the name still means the same volume
+                        return work.apply(job);
+                    } finally {
+                        copySlot.release();
                     }
                 });
     }

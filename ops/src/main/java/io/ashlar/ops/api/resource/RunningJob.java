@@ -101,7 +101,8 @@ final class RunningJob implements Progress {
     /**
      * Reports that the attempt still runs.
      *
-     * @throws StorageException {@code FENCED} if it counts as interrupted; {@code CONFLICT} if another volume has taken its volume's name
+     * @throws StorageException {@code FENCED} if it counts as interrupted; {@code CONFLICT} if
+     *     another volume has taken its volume's name
      */
     void renew() {
         long sentAt = clock.getAsLong();

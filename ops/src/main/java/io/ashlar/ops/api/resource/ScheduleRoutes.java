@@ -272,16 +272,22 @@ final class ScheduleRoutes {
                                 new StorageException(
                                         ErrorCode.CONFLICT, "the schedule was removed meanwhile"));
         Optional<String> store = settings.storeAt(row.store());
- return new BackupSchedule(row.id(), row.volumes(), store,
+        return new BackupSchedule(
+                row.id(),
+                row.volumes(),
+                store,
                 row.period(),
                 row.at(),
                 Retention.of(row.keep()),
                 row.state(),
                 row.lastGood(),
                 row.overdue(),
-                row.next(), nonEmpty(row.failure()).map(text -> store.isPresent() ? text : "see 'ashlar backup schedules'")); }
+                row.next(),
+                nonEmpty(row.failure())
+                        .map(text -> store.isPresent() ? text : "see 'ashlar backup schedules'"));
+    }
 
- private Job run(Call call) {
+    private Job run(Call call) {
         long id = call.number("schedule");
         Optional<JobRow> found =
                 backupJobs(call).jobs().stream().filter(row -> row.id() == id).findFirst();
@@ -291,9 +297,15 @@ final class ScheduleRoutes {
                                 new StorageException(
                                         ErrorCode.NOT_FOUND, "there is no backup schedule " + id));
         if (settings.storeAt(found.orElseThrow().task().store()).isEmpty()) {
- throw new StorageException(ErrorCode.DENIED, "backup schedule " + id + " uses a store that this API instance does not offer");
- }
- return jobs.start(call, Collections.min(names.values()),
+            throw new StorageException(
+                    ErrorCode.DENIED,
+                    "backup schedule "
+                            + id
+                            + " uses a store that this API instance does not offer");
+        }
+        return jobs.start(
+                call,
+                Collections.min(names.values()),
                 job -> {
                     new ScheduledBackups(job.cluster()).run(List.of(found.orElseThrow()), true);
                     return JobResult.NONE;

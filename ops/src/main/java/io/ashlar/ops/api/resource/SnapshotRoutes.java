@@ -136,7 +136,8 @@ final class SnapshotRoutes {
                                 new SnapshotName(call.volume(volume), Call.name("snapshot", name)))
                         .toList();
         SnapshotCreation creation = new SnapshotCreation(call.cluster(), TIMEOUT);
- return (call.key().isPresent() ? creation.runRepeatable(names) : creation.run(names)).snapshots();
+        return (call.key().isPresent() ? creation.runRepeatable(names) : creation.run(names))
+                .snapshots();
     }
 
     private static void delete(Call call) {
@@ -168,7 +169,8 @@ final class SnapshotRoutes {
 
     /** A missing parent is left to the metadata group, which may know the request's key. */
     private static VolumePolicy parentPolicy(Call call) {
-        return call.cluster().ask(new Query.ShowVolume(call.volume(), true)) instanceof Answer.Volume(var view)
+        return call.cluster().ask(new Query.ShowVolume(call.volume(), true))
+                        instanceof Answer.Volume(var view)
                 ? view.volume().policy()
                 : PolicyChange.DEFAULT;
     }

@@ -86,7 +86,10 @@ class RunningJobTest {
         millis.addAndGet(OperationRow.TIMEOUT.toMillis() + 1);
 
         assertFenced(() -> suspended.cluster().clusterId());
-        assertFenced(() -> suspended.cluster().submit(new Command.DeleteVolume("db", true), Answer.Done.class));
+        assertFenced(() ->
+                suspended
+                        .cluster()
+                        .submit(new Command.DeleteVolume("db", true), Answer.Done.class));
     }
 
     @Test

@@ -1,0 +1,133 @@
+package io.ashlar.ops.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import io.ashlar.common.config.TlsFiles;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.action.BackupRestore;
+import io.ashlar.ops.action.ClusterAccess;
+import io.ashlar.ops.action.OverwritePolicy;
+import io.ashlar.ops.runner.TestCatalog;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+/** Checks backups and restores when a name passes from one volume to another. */
+class RenamedVolumesTest {
+
+    private final ModelBackups model = new ModelBackups();
+    private final TestCatalog catalog = new TestCatalog();
+
+    @Test
+    void theNewestBackupMayBeOfAnOlderVolume() {
+        ModelVolume newer = new ModelVolume(ModelVolume.CLUSTER, 2);
+        model.backups()
+                .create(
+                        model.snapshot("before-swap", newer, MemoryStore.START),
+                        "before-swap",
+                        false,
+                        _ -> {});
+        model.create("after-swap");
+
+        assertEquals("after-swap", model.backups().find("db", Optional.empty()).name());
+    }
+
+    @Test
+    void aFailedRestoreDeletesOnlyTheVolumeThatItCreated() {
+        model.create("monday");
+
+        assertConflict("new", command -> command instanceof Command.CreateVolume);
+
+        assertEquals(
+                Map.of(new VolumeId(1), "data", new VolumeId(2), "new"),
+                Answers.volumePages(catalog).all(false).names());
+    }
+
+    @Test
+    void aRestoreDoesNotOverwriteAVolumeThatHasTakenTheName() {
+        catalog.submit(
+                new Command.GrowVolume(
+                        new VolumeId(1), Math.max(1 << 30, model.create("monday").size())));
+
+        assertConflict("data", query -> query instanceof Query.ListVolumes);
+    }
+
+    /** Restores to a volume, whose name the volume "log" takes after the given request. */
+    private void assertConflict(String name, Predicate<Object> trigger) {
+        MetadataClient swapping =
+                new MetadataClient() {
+                    private boolean swapped;
+
+                    private Answer after(Object request, Answer answer) {
+                        if (!swapped && trigger.test(request)) {
+                            swapped = true;
+                            Answers.volume(
+                                    catalog.submit(new Command.RenameVolume(name, "spare", true)));
+                            Answers.volume(
+                                    catalog.submit(new Command.RenameVolume("log", name, true)));
+                        }
+                        return answer;
+                    }
+
+                    @Override
+                    public Answer submit(Command command) {
+                        return after(command, catalog.submit(command));
+                    }
+
+                    @Override
+                    public Answer ask(Query query) {
+                        return after(query, catalog.ask(query));
+                    }
+
+                    @Override
+                    public void close() {}
+                };
+        ClusterAccess cluster =
+                new ClusterAccess() {
+                    @Override
+                    public <R> R withClient(Function<MetadataClient, R> work) {
+                        return work.apply(swapping);
+                    }
+
+                    @Override
+                    public Optional<TlsFiles> tls() {
+                        return Optional.empty();
+                    }
+                };
+        BackupRestore restore =
+                new BackupRestore(
+                        cluster,
+                        model.backups(),
+                        model.find("monday"),
+                        false,
+                        () -> fail("nothing is copied"),
+                        _ -> {},
+                        _ -> {});
+        Optional<OverwritePolicy> unguarded = Optional.of(new OverwritePolicy(true, false));
+
+        StorageException failure =
+                assertThrows(
+                        StorageException.class,
+                        () ->
+                                restore.toVolume(
+                                        name,
+                                        unguarded,
+                                        new VolumePolicy(1, 1),
+                                        Optional.empty(),
+                                        Map.of()));
+
+        assertEquals(ErrorCode.CONFLICT, failure.code(), failure::getMessage);
+    }
+}
