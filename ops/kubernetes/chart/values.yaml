@@ -86,6 +86,28 @@ node:
     - operator: Exists
   podAnnotations: {}
 
+# The management API and the console, at https://ashlar-api.NAMESPACE.svc:10881.
+api:
+  enabled: false
+  # A Secret with tls.crt and tls.key, for the names by which callers reach the Service.
+  secretName: ""
+  replicas: 2
+  serviceType: ClusterIP
+  # The S3 backup stores that callers may name, such as 'offsite: s3://bucket/prefix'. They need a memory limit of 1Gi.
+  backupStores: {}
+  # A Secret with backup.key, the key file of these stores.
+  backupKeySecretName: ""
+  # Further entries of the container's 'env', such as S3 credentials from a Secret.
+  env: []
+  javaOptions: ""
+  resources:
+    requests: {cpu: 100m, memory: 256Mi}
+    limits: {memory: 256Mi}
+  priorityClassName: ""
+  nodeSelector: {}
+  tolerations: []
+  podAnnotations: {}
+
 # Restricts pods with volumes to zones that have servers.
 topology:
   enabled: false

@@ -84,6 +84,15 @@
   {{- end }}
 {{- end }}
 
+{{- if ($values.api).enabled }}
+  {{- if not $values.api.secretName }}
+    {{- fail "api.enabled needs api.secretName, a Secret with the API's tls.crt and tls.key" }}
+  {{- end }}
+  {{- if and $values.api.backupStores (eq (toString (($values.api.resources).limits).memory) "256Mi") }}
+    {{- fail "the jobs of api.backupStores do not fit into 256Mi: set api.resources.limits.memory=1Gi" }}
+  {{- end }}
+{{- end }}
+
 {{- if $values.snapshotMetadata.enabled }}
   {{- range list "secretName" "caCert" }}
     {{- if not (get $values.snapshotMetadata .) }}

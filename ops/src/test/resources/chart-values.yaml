@@ -33,3 +33,12 @@ storageClass:
 volumeAttributesClasses: {slow: {iops: 500, bandwidth: 10MiB}}
 monitoring: {labels: {release: prometheus}}
 networkPolicy: {enabled: true, nodeCIDRs: [10.0.0.0/24]}
+api:
+  enabled: true
+  secretName: api-https
+  backupStores: {offsite: "s3://bucket/prefix"}
+  resources: {limits: {memory: 1Gi}}
+  backupKeySecretName: backup-key
+  javaOptions: -Dashlar.log=DEBUG
+  env:
+    - {name: AWS_ACCESS_KEY_ID, valueFrom: {secretKeyRef: {name: s3, key: id}}}

@@ -118,7 +118,7 @@ final class ConfigCommands {
                             names = "--for",
                             paramLabel = "COMMAND",
                             description =
-                                    "The command that reads the file: server, metadata, runner or "
+                                    "The command that reads the file: server, metadata, runner, api or "
                                             + "attach (default: guessed from the file's name, or else from its "
                                             + "options).")
                     Optional<String> wanted) {
@@ -153,7 +153,7 @@ final class ConfigCommands {
             name = "example",
             description =
                     "Prints an example file with all options of server, metadata, "
-                            + "runner or attach.")
+                            + "runner, api or attach.")
     void example(@Parameters(paramLabel = "COMMAND") String command) {
         List<String> lines = new ArrayList<>();
         lines.add(

@@ -145,7 +145,7 @@ class OptionsFileTest {
 
     @Test
     void theExamplesHaveEveryOption() throws IOException {
-        List<String> commands = List.of("server", "metadata", "attach", "runner");
+        List<String> commands = List.of("server", "metadata", "attach", "runner", "api");
         for (String command : commands) {
             assertEquals(0, run("config", "example", command), out::toString);
             Files.writeString(Path.of("target", command + ".conf"), out.toString());

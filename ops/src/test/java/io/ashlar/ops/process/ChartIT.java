@@ -196,7 +196,8 @@ class ChartIT {
             started.add(words[0]);
         }
         assertEquals(
-                List.of("csi", "csi", "metadata", "server"), started.stream().sorted().toList());
+                List.of("api", "csi", "csi", "metadata", "server"),
+                started.stream().sorted().toList());
     }
 
     @Test
@@ -212,9 +213,30 @@ class ChartIT {
             assertTrue(main.has("startupProbe"), main::toString);
             secrets.addAll(pod.get("volumes").findValues("secret"));
         }
-        // TLS for all four, master keys for the servers and the controller, and the sidecar's TLS.
-        assertEquals(7, secrets.size());
+        // TLS for all five, master keys for the servers, the controller and the API, the sidecar's
+        // TLS, and the API's certificate and backup key.
+        assertEquals(11, secrets.size());
         secrets.forEach(secret -> assertEquals(0440, secret.path("defaultMode").asInt()));
+    }
+
+    @Test
+    void theApiIsOptionalAndServesHttpsWithinItsMemoryLimit() {
+        assertFalse(render(CLUSTER).toString().contains("ashlar-api"));
+        // 'helm upgrade --reuse-values' from an earlier chart has no such values.
+        assertFalse(render(CLUSTER, "--set=api=null").toString().contains("ashlar-api"));
+
+        List<JsonNode> objects = render(DRIVER, "--set=api.enabled=true,api.secretName=web");
+        JsonNode pod = find(objects, "Deployment", "ashlar-api").at("/spec/template");
+        JsonNode service = find(objects, "Service", "ashlar-api").get("spec");
+        JsonNode container = pod.at("/spec/containers/0");
+        assertEquals(pod.at("/metadata/labels/app"), service.at("/selector/app"));
+        assertEquals(container.at("/ports/0/name"), service.at("/ports/0/targetPort"));
+        assertEquals("web", pod.at("/spec/volumes/0/secret/secretName").asText());
+        assertEquals("256Mi", container.at("/resources/limits/memory").asText());
+        for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
+            assertEquals("/healthz", container.at("/" + probe + "/httpGet/path").asText());
+            assertEquals("HTTPS", container.at("/" + probe + "/httpGet/scheme").asText());
+        }
     }
 
     @Test
@@ -265,6 +287,8 @@ class ChartIT {
                     driver  | storageClass.parameters.encrypted=true    | masterKey.secretName
                     driver  | volumeAttributesClasses.a.encrypted=true  | encrypted
                     driver  | snapshotMetadata.enabled=true             | snapshotMetadata.secretName
+                    driver  | api.enabled=true                          | api.secretName
+                    driver  | api.backupStores.a=/var/backups           | api.backupStores
                     none    | mode=driver                               | metadata.addresses
                     none    | mode=cluster,metadata.nodes={a}           | server.nodes
                     cluster | metadata.addresses={m1:10801}             | metadata.addresses
@@ -275,6 +299,7 @@ class ChartIT {
                     cluster | server.hostPath=/                         | server.hostPath
                     cluster | server.options.resync=1MiB                | resync
                     cluster | networkPolicy.enabled=true                | networkPolicy.nodeCIDRs
+                    all     | api.resources.limits.memory=256Mi         | limits.memory=1Gi
                     all     | server.hostNetwork=true                   | server.hostNetwork
                     all     | server.nodes[2].path=/var/lib/ashlar/server-b | server.nodes[2]
                     all     | server.nodes[2].devices={../etc}          | server.nodes.2.devices

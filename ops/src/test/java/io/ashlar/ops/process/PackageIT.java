@@ -155,6 +155,14 @@ class PackageIT {
         machines.run(1, "systemctl enable --now ashlar-runner");
         machines.run(1, "ashlar backup schedule demo --every 1w --store /var/lib/ashlar/backups");
         machines.run(1, "ashlar backup run demo && ashlar backup unschedule demo");
+        machines.run(1, "! systemctl is-enabled ashlar-api");
+        machines.run(1, "systemctl enable --now ashlar-api && systemctl reload ashlar-api");
+        machines.run(
+                1,
+                "exec 3<>/dev/tcp/127.0.0.1/10881"
+                        + " && printf 'GET /healthz HTTP/1.1\\r\\nHost: localhost\\r\\nConnection: close\\r\\n\\r\\n' >&3"
+                        + " && grep '^HTTP/1.1 200' <&3");
+        machines.run(1, "systemctl disable --now ashlar-api");
     }
 
     /** Also enables the Prometheus exporter, which needs Java modules that nothing else uses. */
