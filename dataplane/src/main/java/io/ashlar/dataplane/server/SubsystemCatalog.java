@@ -4,6 +4,7 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.NodeNqn;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.common.id.VolumeId;
@@ -188,7 +189,11 @@ final class SubsystemCatalog implements SubsystemDirectory {
 
         /** A host must not use the publication of an NBD client by claiming that client's name. */
         private Optional<Publication> ofHost(Publications publications) {
-            return publications.of(host).filter(row -> Publications.isHost(row.node()));
+            Optional<Long> number = NodeNqn.parse(host).map(NodeNqn::number);
+            return publications
+                    .of(NodeNqn.withoutNumber(host))
+                    .filter(row -> Publications.isHost(row.node()))
+                    .filter(row -> number.isEmpty() || number.get() == row.number());
         }
 
         private void refuse(VolumeLookup.Found found, ErrorCode code, String reason) {

@@ -183,6 +183,23 @@ class SubsystemCatalogTest {
     }
 
     @Test
+    void theNqnOfANodesRevokedPublicationDoesNotMatchItsNextOne() {
+        String node = "nqn.2026-12.io.ashlar:node:worker-1";
+        SubsystemNqn subsystem = create("moved", 512);
+        publish("moved", node, false);
+        detach(attach(subsystem, node + ":1").volume());
+
+        accepted(new Command.UnpublishVolume("moved", node, 0));
+        publish("moved", node, false);
+
+        assertEquals(ErrorCode.FENCED, failure(() -> attach(subsystem, node + ":1")));
+        assertEquals(ErrorCode.FENCED, failure(() -> attach(subsystem, node + "0:3")));
+        AttachedVolume current = attach(subsystem, node + ":3").volume();
+        write(current);
+        detach(current);
+    }
+
+    @Test
     void aSubsystemOfAnotherClusterOrOfADeletedVolumeDoesNotExist() {
         SubsystemNqn subsystem = create("reused", 512);
         publish("reused", HOST, false);

@@ -3,6 +3,7 @@ package io.ashlar.dataplane.nvme.auth;
 import io.ashlar.common.config.Reloadable;
 import io.ashlar.common.config.TextFile;
 import io.ashlar.common.crypt.KeySource;
+import io.ashlar.common.id.NodeNqn;
 import io.ashlar.common.id.Nqn;
 import io.ashlar.dataplane.nvme.protocol.Authentication;
 import java.nio.file.Path;
@@ -87,9 +88,9 @@ public final class SecretsFile implements HostSecrets, Reloadable {
         return hosts;
     }
 
-    /** A name with which no host can connect would leave the intended host without a secret. */
+    /** A name that is never looked up would leave the intended host without a secret. */
     private static boolean isHost(String word) {
-        return Nqn.isValid(word) && !word.contains("DHHC-1:");
+        return Nqn.isValid(word) && !word.contains("DHHC-1:") && NodeNqn.parse(word).isEmpty();
     }
 
     private static Secret secret(TextFile file, int line, String owner, String text) {
@@ -102,16 +103,14 @@ public final class SecretsFile implements HostSecrets, Reloadable {
 
     @Override
     public Optional<Authentication> begin(String hostNqn, String subsystemNqn) {
+        String host = NodeNqn.withoutNumber(hostNqn);
         // Discovery is open to all, because nvme-cli gives a discovery controller no secret.
-        if (subsystemNqn.equals(Nqn.DISCOVERY) || (!required && !hosts.containsKey(hostNqn))) {
+        if (subsystemNqn.equals(Nqn.DISCOVERY) || (!required && !hosts.containsKey(host))) {
             return Optional.empty();
         }
         return Optional.of(
                 new DhHmacChap(
-                        hostNqn,
-                        subsystemNqn,
-                        () -> hosts.getOrDefault(hostNqn, List.of()),
-                        random));
+                        hostNqn, subsystemNqn, () -> hosts.getOrDefault(host, List.of()), random));
     }
 
     @Override

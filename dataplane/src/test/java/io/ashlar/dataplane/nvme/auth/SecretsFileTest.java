@@ -99,6 +99,13 @@ class SecretsFileTest {
     }
 
     @Test
+    void theLineOfANodeAppliesToAllItsPublications() throws IOException {
+        String node = "nqn.2026-12.io.ashlar:node:worker-1";
+        assertTrue(open(node + " " + OLD, false).begin(node + ":7", SUBSYSTEM).isPresent());
+        assertThrows(StorageException.class, () -> open(node + ":7 " + OLD, false));
+    }
+
+    @Test
     void leavesDiscoveryOpen() throws IOException {
         assertEquals(
                 Optional.empty(),
