@@ -71,21 +71,27 @@ class Claim:
 class Kubelet:
     """Drives the controller on this machine and the node plugin in the guest."""
 
-    def __init__(self, guest: Guest, metadata: str, controller: str, plugin: str) -> None:
+    def __init__(self, guest: Guest, metadata: str, controller: str, plugin: str,
+                 nvme: bool) -> None:
         self.guest, self.metadata = guest, metadata
         self.controller, self.plugin = controller, plugin
+        self.attach = "nvme" if nvme else "kernel"
+        self.node_id = "nqn.2026-12.io.ashlar:node:guest" if nvme else "node:guest"
 
     def do(self, command: str) -> str:
         return "\n".join(self.guest.do(command, LIMIT))
 
     def start_plugin(self) -> None:
-        self.do(f"start_plugin {parts.jdk()} {self.metadata}")
+        self.do(f"start_plugin {parts.jdk()} {self.metadata} {self.attach}")
 
     def claim(self, volume: str, mib: int, capability: bytes) -> Claim:
         call(self.controller, "Controller/CreateVolume",
              (1, volume), (2, encode((1, mib << 20))), (3, BLOCK))
+        return self.grant(volume, capability)
+
+    def grant(self, volume: str, capability: bytes) -> Claim:
         published = call(self.controller, "Controller/ControllerPublishVolume",
-                         (1, volume), (2, "node:guest"), (3, capability))
+                         (1, volume), (2, self.node_id), (3, capability))
         return Claim(volume, capability, published.map(1))
 
     def stage(self, claim: Claim, expected: str = "") -> None:
@@ -119,7 +125,7 @@ class Kubelet:
 
     def revoke(self, claim: Claim) -> None:
         call(self.controller, "Controller/ControllerUnpublishVolume",
-             (1, claim.volume), (2, "node:guest"))
+             (1, claim.volume), (2, self.node_id))
 
     def release(self, claim: Claim) -> None:
         self.unpublish(claim)
@@ -148,7 +154,7 @@ def free_port() -> int:
 
 
 @contextlib.contextmanager
-def node(stage: Stage) -> Iterator[Kubelet]:
+def node(stage: Stage, nvme: bool = False) -> Iterator[Kubelet]:
     """Boots a node that has not loaded the NBD module, and starts its plugin."""
     virtiofsd = shutil.which("virtiofsd", path="/usr/libexec:/usr/lib/qemu")
     if not virtiofsd:
@@ -167,14 +173,14 @@ def node(stage: Stage) -> Iterator[Kubelet]:
         plugin = f"127.0.0.1:{free_port()}"
         guest = stack.enter_context(contextlib.closing(Guest(
             stage.directory, memory=MEMORY_MIB, processors=2,
-            extra=[(parts.HERE / "node.sh", "/node.sh")],
+            extra=[(parts.HERE / "node.sh", "/node.sh")], modules=("nvme_tcp",) if nvme else (),
             devices=("-netdev", f"user,id=net,hostfwd=tcp:{plugin}-:{PLUGIN_PORT}",
                      "-device", "virtio-net-pci,netdev=net",
                      "-object", f"memory-backend-memfd,id=memory,size={MEMORY_MIB}M,share=on",
                      "-numa", "node,memdev=memory",
                      "-chardev", f"socket,id=root,path={root}",
                      "-device", "vhost-user-fs-pci,chardev=root,tag=host"))))
-        kubelet = Kubelet(guest, metadata, controller, plugin)
+        kubelet = Kubelet(guest, metadata, controller, plugin, nvme)
         kubelet.do(f". /node.sh && prepare_node {parts.OPS}")
         kubelet.start_plugin()
         stage.say(f"{guest.greeting}; the node plugin serves")

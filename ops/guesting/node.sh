@@ -26,12 +26,12 @@ on_node() {
   exec chroot /host /usr/bin/env PATH=/usr/sbin:/usr/bin TMPDIR=/run ASHLAR_BUILD=never "$@"
 }
 
-# Starts the node plugin in a mount namespace of its own, like a container. $1 is the JDK and $2 the
-# metadata group. Its log goes to the kernel's console.
+# Starts the node plugin in a mount namespace of its own, like a container. $1 is the JDK, $2 the
+# metadata group and $3 the way to attach. Its log goes to the kernel's console.
 start_plugin() {
   rm -f /host/run/ready
   on_node JAVA25_HOME="$1" unshare --mount --propagation unchanged \
-    "$ops/bin/ashlar" --metadata "$2" csi --mode node --node guest \
+    "$ops/bin/ashlar" --metadata "$2" csi --mode node --node guest --attach "$3" \
     --endpoint unix:///run/csi.sock --ready-file /run/ready >/dev/ttyS0 2>&1 </dev/null &
   plugin=$!
   until [ -e /host/run/ready ]; do

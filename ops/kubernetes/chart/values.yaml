@@ -12,7 +12,7 @@ image:
   pullSecrets: []
 
 tls:
-  # A Secret with tls.crt, tls.key and ca.crt. Enables mutual TLS for all traffic except NBD.
+  # A Secret with tls.crt, tls.key and ca.crt. Enables mutual TLS for all traffic except NBD and NVMe.
   secretName: ""
 
 masterKey:
@@ -71,8 +71,9 @@ controller:
 
 node:
   # kernel: the kernel's NBD driver. fuse: qemu-storage-daemon and a loop device, for nodes without that driver.
+  # nvme: the kernel's NVMe over TCP driver. In mode cluster, the servers then also listen for NVMe on port 4420.
   attach: kernel
-  # Runs 'modprobe nbd' when the node plugin starts, with 'attach: kernel'.
+  # Runs 'modprobe nbd' or 'modprobe nvme-tcp' when the node plugin starts, unless 'attach' is fuse.
   loadModule: true
   # The maximum number of volumes per node; 0 means no limit.
   maxVolumes: 0

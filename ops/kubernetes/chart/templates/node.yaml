@@ -1,5 +1,6 @@
 {{- $kubelet := clean .Values.node.kubeletDir }}
 {{- $fuse := eq .Values.node.attach "fuse" }}
+{{- $nvme := eq .Values.node.attach "nvme" }}
 {{- $modprobe := and (not $fuse) .Values.node.loadModule -}}
 # The node plugin, on every node. It mounts volumes for other pods, so it needs the host's devices
 # and bidirectional mount propagation.
@@ -34,7 +35,7 @@ spec:
         # A failure must not stop the plugin, which reports a missing module on each pod that needs it.
         - name: load-module
           {{- include "ashlar.image" . | nindent 10 }}
-          command: [sh, -c, modprobe nbd || true]
+          command: [sh, -c, modprobe {{ ternary "nvme-tcp" "nbd" $nvme }} || true]
           securityContext:
             privileged: true
           volumeMounts:
@@ -54,6 +55,9 @@ spec:
             {{- if $fuse }}
             - --attach=fuse
             - --cgroup-root=/host/cgroup
+            {{- end }}
+            {{- if $nvme }}
+            - --attach=nvme
             {{- end }}
             {{- with .Values.node.maxVolumes }}
             - --max-volumes={{ int . }}

@@ -24,6 +24,10 @@ spec:
         - --metrics=0.0.0.0:9501
         - --advertise-peer=$(POD_IP):10808
         - --advertise-nbd=$(POD_IP):10809
+        {{- if eq .Values.node.attach "nvme" }}
+        - --nvme=0.0.0.0:4420
+        - --advertise-nvme=$(POD_IP):4420
+        {{- end }}
         {{- if .Values.tls.secretName }}
         {{- /* A certificate cannot name the pod's changing address. The kernel's NBD driver has no TLS. */}}
         - --peer-tls-name=ashlar-server
@@ -49,6 +53,9 @@ spec:
       ports:
         - {name: peer, containerPort: 10808}
         - {name: nbd, containerPort: 10809}
+        {{- if eq .Values.node.attach "nvme" }}
+        - {name: nvme, containerPort: 4420}
+        {{- end }}
         - {name: metrics, containerPort: 9501}
       {{- include "ashlar.daemonProbes" . | nindent 6 }}
       {{- include "ashlar.unprivileged" . | nindent 6 }}

@@ -76,7 +76,8 @@ final class CsiCommand implements Runnable {
             description =
                     "How volumes are attached. 'kernel' uses the kernel's NBD driver. "
                             + "'fuse' uses qemu-storage-daemon and a loop device, for nodes "
-                            + "without that driver (default: ${DEFAULT-VALUE}).")
+                            + "without that driver. 'nvme' uses the kernel's NVMe over TCP driver, "
+                            + "and needs servers with --nvme (default: ${DEFAULT-VALUE}).")
     private Way way = Way.KERNEL;
 
     @Option(
@@ -93,7 +94,8 @@ final class CsiCommand implements Runnable {
             paramLabel = "DIR",
             defaultValue = "/run/ashlar/csi",
             description =
-                    "The directory in which '--attach fuse' records its attachments "
+                    "The directory in which '--attach fuse' and '--attach nvme' record their "
+                            + "attachments "
                             + "(default: ${DEFAULT-VALUE}).")
     private Path stateDirectory = Path.of("");
 

@@ -3,6 +3,7 @@ package io.ashlar.ops.csi;
 import io.ashlar.metadata.model.VolumeRow;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -19,7 +20,7 @@ interface Disks extends AutoCloseable {
      * An attached volume.
      *
      * @param device the path of its block device
-     * @param export the NBD export name under which it was attached
+     * @param export the export name of the publication under which it was attached
      * @param volumeId the id that the volume had then; empty if its server sent none
      */
     record Disk(Path device, String export, Optional<Long> volumeId) {
@@ -33,11 +34,25 @@ interface Disks extends AutoCloseable {
         }
     }
 
-    /** Attaches a volume that is not attached yet, and returns its device. */
-    Path attach(String volume, String export, boolean readOnly);
+    /**
+     * Attaches a volume that is not attached yet, and returns its device.
+     *
+     * @param context the publish context
+     */
+    Path attach(String volume, Map<String, String> context, boolean readOnly);
 
     /** The device of a volume, if it is attached. */
     Optional<Disk> find(String volume);
+
+    /** Whether the kernel may remove a device that is in use; see {@link DeviceReservations}. */
+    default boolean removesDevices() {
+        return false;
+    }
+
+    /** Whether a volume was not detached, but the kernel has removed its device. */
+    default boolean isLost(String volume) {
+        return false;
+    }
 
     /** Detaches a volume even if it is in use. Requests in flight fail. */
     void detach(String volume);

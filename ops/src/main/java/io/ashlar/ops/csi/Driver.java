@@ -30,7 +30,9 @@ public final class Driver implements AutoCloseable {
         /**
          * With qemu-storage-daemon and a loop device, for nodes without the kernel's NBD driver.
          */
-        FUSE
+        FUSE,
+        /** With the kernel's NVMe over TCP driver, through several servers at once. */
+        NVME
     }
 
     /**
@@ -41,7 +43,7 @@ public final class Driver implements AutoCloseable {
      *     as the node
      * @param way the method of attaching volumes
      * @param mostVolumes the maximum number of attached volumes; 0 for no limit
-     * @param notes the directory that records which volumes are attached through FUSE
+     * @param notes the directory that records which volumes are attached through FUSE or NVMe
      * @param cgroupRoot the host's cgroup file system, to which FUSE daemons are moved
      */
     public record NodeOptions(
@@ -67,7 +69,7 @@ public final class Driver implements AutoCloseable {
         this.disks = disks;
     }
 
-    /** The CSI node id for a node name. Volumes are published to this id. */
+    /** The CSI node id of a node that attaches with NBD. Volumes are published to this id. */
     public static String nodeId(String name) {
         return Publishing.NODE + name;
     }
@@ -122,6 +124,10 @@ public final class Driver implements AutoCloseable {
         if (mode != Mode.CONTROLLER) {
             Function<String, List<HostPort>> servers =
                     volume -> cluster.servers(volume, options.name());
+            String id =
+                    options.way() == Way.NVME
+                            ? Publishing.nvmeNodeId(options.name())
+                            : nodeId(options.name());
             disks =
                     Optional.of(
                             switch (options.way()) {
@@ -131,10 +137,19 @@ public final class Driver implements AutoCloseable {
                                                 options.notes(),
                                                 options.cgroupRoot().map(Cgroups::new),
                                                 servers);
+                                case NVME ->
+                                        new NvmeDisks(
+                                                        NvmeHost.local(),
+                                                        id,
+                                                        new NvmeNotes(options.notes()),
+                                                        new NvmePublications(cluster, id)
+                                                                ::addresses,
+                                                        NvmeDisks.DEVICE_TIMEOUT)
+                                                .startRepairs();
                             });
             Node.Description description =
                     new Node.Description(
-                            nodeId(options.name()),
+                            id,
                             options.mostVolumes(),
                             () -> zones.ofNode(options.name(), options.zone()));
             new Node(description, cluster, disks.get()).addTo(methods);

@@ -88,7 +88,8 @@ final class FuseDisks implements Disks {
     }
 
     @Override
-    public Path attach(String volume, String export, boolean readOnly) {
+    public Path attach(String volume, Map<String, String> context, boolean readOnly) {
+        String export = Publishing.nbdExport(context);
         Path stateDir = of(volume);
         detach(volume); // clean up after an earlier attempt
         Relay.Target target = Relay.Target.find(servers.apply(volume), export);

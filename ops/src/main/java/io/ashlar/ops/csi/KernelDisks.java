@@ -81,7 +81,8 @@ final class KernelDisks implements Disks {
     }
 
     @Override
-    public Path attach(String volume, String export, boolean readOnly) {
+    public Path attach(String volume, Map<String, String> context, boolean readOnly) {
+        String export = Publishing.nbdExport(context);
         PublishedName name =
                 PublishedName.of(export)
                         .orElseThrow(() ->

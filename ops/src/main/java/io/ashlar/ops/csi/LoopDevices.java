@@ -5,6 +5,10 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -30,12 +34,14 @@ final class LoopDevices {
      * I/O, so that it does not read stale pages of a disk that other nodes write to.
      */
     static Path readOnlyOver(Path disk) {
+        String blockBytes = attribute(disk, "queue/logical_block_size").orElse("512");
         return findReadOnlyOver(disk)
                 .orElseGet(() ->
                         device(
                                 LOSETUP.run(
                                         "--read-only",
                                         "--direct-io=on",
+                                        "--sector-size=" + blockBytes,
                                         "--find",
                                         "--show",
                                         disk.toString())));
@@ -47,17 +53,30 @@ final class LoopDevices {
 
     /** The read-only loop device over a disk, if there is one. */
     static Optional<Path> findReadOnlyOver(Path disk) {
-        try (DirectoryStream<Path> loops = Files.newDirectoryStream(SYSFS, "loop*")) {
-            for (Path loop : loops) {
-                Path device = Path.of("/dev").resolve(loop.getFileName());
-                if (isOver(device, disk) && attribute(device, "ro").equals(Optional.of("1"))) {
-                    return Optional.of(device);
-                }
+        return readOnlyDevices().stream().filter(device -> isOver(device, disk)).findFirst();
+    }
+
+    /** The backing file of each read-only loop device that is not marked for removal. */
+    static Map<Path, String> readOnlyBackingFiles() {
+        Map<Path, String> files = new HashMap<>();
+        for (Path device : readOnlyDevices()) {
+            if (attribute(device, "loop/autoclear").equals(Optional.of("0"))) {
+                backingFile(device).ifPresent(file -> files.put(device, file));
             }
-            return Optional.empty();
+        }
+        return files;
+    }
+
+    private static List<Path> readOnlyDevices() {
+        List<Path> devices = new ArrayList<>();
+        try (DirectoryStream<Path> loops = Files.newDirectoryStream(SYSFS, "loop*")) {
+            loops.forEach(loop -> devices.add(Path.of("/dev").resolve(loop.getFileName())));
         } catch (IOException e) {
             throw FileSystems.failure(SYSFS, e);
         }
+        return devices.stream()
+                .filter(device -> attribute(device, "ro").equals(Optional.of("1")))
+                .toList();
     }
 
     /** The path lacks {@code /dev} once the container that created the device has ended. */

@@ -80,6 +80,20 @@ record MountTable(List<Mounted> rows) {
         return rows.stream().filter(row -> row.at().equals(path)).reduce((_, later) -> later);
     }
 
+    /** Whether a device's node is bind-mounted, even if the device has been removed since. */
+    boolean hasNode(Path device) {
+        String removed = "/" + device.getFileName() + "//deleted";
+        return rows.stream().anyMatch(row -> row.isNode(device) || row.root().equals(removed));
+    }
+
+    /** The mount points of a device's file system. */
+    List<Path> fileSystemsOf(Path device) {
+        return rows.stream()
+                .filter(row -> row.isOf(device) && !row.isNode(device))
+                .map(Mounted::at)
+                .toList();
+    }
+
     /** All mount points of a device's file system or device node. */
     List<Path> mountPointsOf(Path device) {
         return rows.stream().filter(row -> row.isOf(device)).map(Mounted::at).toList();

@@ -27,6 +27,7 @@ import io.ashlar.ops.csi.message.Volume;
 import io.ashlar.ops.csi.message.Volume.Topology;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -55,6 +56,7 @@ final class Node {
     private final Description here;
     private final Cluster cluster;
     private final Disks disks;
+    private final DeviceReservations reservations;
     private final OperationLocks locks = new OperationLocks();
 
     /** Volumes whose final sync has failed and whose failure was already reported to the caller. */
@@ -64,6 +66,7 @@ final class Node {
         this.here = here;
         this.cluster = cluster;
         this.disks = disks;
+        this.reservations = new DeviceReservations(disks);
     }
 
     void addTo(Methods methods) {
@@ -112,33 +115,44 @@ final class Node {
         return locks.run(
                 volume,
                 () -> {
-                    Path device = attached(row, export, readOnly);
+                    if (disks.isLost(volume) && MountTable.read().at(staging).isPresent()) {
+                        FileSystems.unmountLazily(staging);
+                    }
+                    Path device = attached(row, export, request.published(), readOnly);
                     if (capability.mount().isPresent()) {
-                        mount(device, staging, capability, readOnly);
+                        reservations.during(
+                                volume, device, () -> mount(device, staging, capability, readOnly));
                     }
                     return new Done();
                 });
     }
 
-    private Path attached(VolumeRow row, String export, boolean readOnly) {
+    private Path attached(
+            VolumeRow row, String export, Map<String, String> context, boolean readOnly) {
         String volume = row.name();
         Optional<Disk> disk = disks.find(volume);
         if (disk.filter(has -> has.isOf(row) && has.export().equals(export)).isPresent()) {
             return disk.get().device();
         }
         disk.ifPresent(old -> detachRevoked(volume, old));
-        return disks.attach(volume, export, readOnly);
+        return disks.attach(volume, context, readOnly);
     }
 
     /** Detaches the device of a revoked publication. Its writes no longer reach the volume. */
     private void detachRevoked(String volume, Disk old) {
-        List<Path> mountPoints = mountPoints(old.device());
+        // The mount of a device node keeps its reservation, until its workload has ended.
+        List<Path> mountPoints =
+                disks.removesDevices()
+                        ? MountTable.read().fileSystemsOf(old.device())
+                        : mountPoints(old.device());
         detach(volume, old);
         mountPoints.forEach(FileSystems::unmountLazily);
     }
 
     private void detach(String volume, Disk disk) {
-        LoopDevices.findReadOnlyOver(disk.device()).ifPresent(LoopDevices::remove);
+        if (!disks.removesDevices()) {
+            LoopDevices.findReadOnlyOver(disk.device()).ifPresent(LoopDevices::remove);
+        }
         disks.detach(volume);
     }
 
@@ -226,6 +240,7 @@ final class Node {
                     } else {
                         disks.detach(volume); // clean up after a failed attach
                     }
+                    reservations.releaseUnused();
                     knownLost.remove(volume);
                     return new Done();
                 });
@@ -272,28 +287,35 @@ final class Node {
                 volume,
                 () -> {
                     Path device = staged(volume);
-                    boolean writable = !Usage.readOnly(device);
-                    boolean readOnly =
-                            !writable || request.readOnly() || capability.mode().readOnly();
-                    boolean block = capability.block().isPresent();
-                    // A read-only mount of a device node does not prevent writes to the device.
-                    Path exposed =
-                            block && readOnly && writable
-                                    ? LoopDevices.readOnlyOver(device)
-                                    : device;
-                    MountTable mounts = MountTable.read();
-                    Optional<Mounted> existing = mounts.at(target);
-                    if (existing.isPresent()) {
-                        checkSame(existing.get(), exposed, capability, readOnly);
-                        return new Done();
-                    }
-                    checkExclusive(device, staging, capability);
-                    if (capability.mount().isPresent() && mounts.at(staging).isEmpty()) {
-                        throw notStaged(volume);
-                    }
-                    FileSystems.bind(block ? exposed : staging, target, readOnly);
+                    reservations.during(
+                            volume,
+                            device,
+                            () -> bind(request, capability, device, staging, target));
                     return new Done();
                 });
+    }
+
+    private void bind(
+            Publish request, Capability capability, Path device, Path staging, Path target) {
+        boolean writable = !Usage.readOnly(device);
+        boolean readOnly = !writable || request.readOnly() || capability.mode().readOnly();
+        boolean block = capability.block().isPresent();
+        // A read-only mount of a device node does not prevent writes to the device.
+        Path exposed = block && readOnly && writable ? LoopDevices.readOnlyOver(device) : device;
+        MountTable mounts = MountTable.read();
+        Optional<Mounted> existing = mounts.at(target);
+        if (existing.isPresent()) {
+            checkSame(existing.get(), exposed, capability, readOnly);
+            return;
+        }
+        checkExclusive(device, staging, capability);
+        if (block) {
+            reservations.bindNode(request.volume(), device, exposed, target, readOnly);
+        } else if (mounts.at(staging).isPresent()) {
+            FileSystems.bind(staging, target, readOnly);
+        } else {
+            throw notStaged(request.volume());
+        }
     }
 
     private Path staged(String volume) {
@@ -338,6 +360,7 @@ final class Node {
                 () -> {
                     detachIfFenced(volume);
                     FileSystems.clear(target);
+                    reservations.releaseUnused();
                     return new Done();
                 });
     }
@@ -347,6 +370,14 @@ final class Node {
     private Usages stats(Stats request) {
         String volume = Requests.required(request.volume(), "volume_id");
         Path path = Path.of(Requests.required(request.path(), "volume_path"));
+        if (disks.isLost(volume)) {
+            return new Usages(
+                    Usage.ofSize(0),
+                    Optional.of(
+                            new Volume.Condition(
+                                    true,
+                                    "the volume's device is gone; this node was probably fenced")));
+        }
         Disk disk = at(volume, path);
         return new Usages(
                 Usage.of(path, disk.device()),

@@ -2,6 +2,7 @@ package io.ashlar.ops.csi;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.NodeNqn;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
 import io.ashlar.ops.action.VolumePublication;
@@ -16,6 +17,9 @@ import java.util.Map;
  * Implements the CSI Controller calls that grant and revoke a node's access to a volume. A publish
  * call gives the node an NBD export name to connect to, and returns only once a storage server
  * accepts that name. By then, any node whose access was revoked is fenced and can no longer write.
+ *
+ * <p>A node that attaches with NVMe gets an {@link NvmeTarget}, and connects as a {@link NodeNqn}.
+ * The server that admits it fences the earlier nodes first.
  */
 final class Publishing {
 
@@ -33,6 +37,25 @@ final class Publishing {
         this.locks = locks;
     }
 
+    /** The id of a node that attaches with NVMe. */
+    static String nvmeNodeId(String name) {
+        return NodeNqn.nodeId(name)
+                .orElseThrow(() ->
+                        new StorageException(
+                                ErrorCode.INVALID,
+                                "with --attach nvme, --node must have 1 to 177 letters, digits, '.', '_' or '-'"));
+    }
+
+    /** The export name in the publish context of a node that attaches with NBD. */
+    static String nbdExport(Map<String, String> context) {
+        if (NvmeTarget.isIn(context)) {
+            throw new CallFailure(
+                    Status.FAILED_PRECONDITION,
+                    "the volume was published for NVMe, but this node attaches with NBD: publish it again");
+        }
+        return context.getOrDefault(EXPORT, "");
+    }
+
     void addTo(Methods methods) {
         methods.add("Controller/ControllerPublishVolume", Publish.class, this::publish);
         methods.add("Controller/ControllerUnpublishVolume", Unpublish.class, this::unpublish);
@@ -43,13 +66,19 @@ final class Publishing {
         String node = Requests.required(wanted.node(), "node_id");
         Capability use = Requests.required(wanted.capability());
         boolean readOnly = wanted.readOnly() || use.mode().readOnly();
-        if (!node.startsWith(NODE)) {
+        if (!node.startsWith(NODE) && !NodeNqn.isNodeId(node)) {
             throw new CallFailure(
                     Status.NOT_FOUND, "'" + node + "' is not a node id of this driver");
         }
         return locks.run(
                 volume,
                 () -> {
+                    if (NodeNqn.isNodeId(node)) {
+                        return new Published(
+                                new NvmePublications(cluster, node)
+                                        .publish(volume, readOnly, use.mode().manyNodes())
+                                        .context());
+                    }
                     String export =
                             publication(volume).publish(node, readOnly, use.mode().manyNodes());
                     cluster.awaitServed(volume, export, node.substring(NODE.length()));

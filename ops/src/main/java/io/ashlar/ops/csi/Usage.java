@@ -21,7 +21,7 @@ final class Usage {
     /** The usage of the file system at a path, or just the size of a raw block volume. */
     static List<NodeCalls.Usage> of(Path path, Path device) {
         if (!Files.isDirectory(path)) {
-            return List.of(new NodeCalls.Usage(0, size(device), 0, BYTES));
+            return ofSize(size(device));
         }
         long[] fields =
                 Stream.of(
@@ -39,6 +39,11 @@ final class Usage {
         return List.of(
                 new NodeCalls.Usage(available * unit, blocks * unit, (blocks - free) * unit, BYTES),
                 new NodeCalls.Usage(freeInodes, inodes, inodes - freeInodes, INODES));
+    }
+
+    /** The usage of a volume of which only the size is known. */
+    static List<NodeCalls.Usage> ofSize(long bytes) {
+        return List.of(new NodeCalls.Usage(0, bytes, 0, BYTES));
     }
 
     static boolean readOnly(Path device) {

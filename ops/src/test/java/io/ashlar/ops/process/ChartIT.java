@@ -240,6 +240,18 @@ class ChartIT {
     }
 
     @Test
+    void attachingWithNvmeConfiguresTheNodesAndTheServers() {
+        assertFalse(templates(render(CLUSTER)).toString().contains("nvme"));
+        List<JsonNode> objects = render(CLUSTER, "--set=node.attach=nvme");
+        String node = find(objects, "DaemonSet", "ashlar-node").toString();
+        assertTrue(node.contains("--attach=nvme") && node.contains("modprobe nvme-tcp "), node);
+        String server = find(objects, "StatefulSet", "ashlar-server").toString();
+        assertTrue(
+                server.contains("\"--nvme=0.0.0.0:4420\",\"--advertise-nvme=$(POD_IP):4420\""),
+                server);
+    }
+
+    @Test
     void addingAServerRestartsNoPod() {
         List<JsonNode> grown = render(CLUSTER, "--set=server.nodes={a,b,c,d}");
         assertEquals(4, find(grown, "StatefulSet", "ashlar-server").at("/spec/replicas").asInt());

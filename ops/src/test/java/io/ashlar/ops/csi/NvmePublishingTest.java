@@ -1,0 +1,121 @@
+package io.ashlar.ops.csi;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.SubsystemNqn;
+import io.ashlar.common.rpc.CallFailure;
+import io.ashlar.common.rpc.Status;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.Holder;
+import io.ashlar.ops.csi.message.AccessMode;
+import io.ashlar.ops.csi.message.Capability;
+import io.ashlar.ops.csi.message.ControllerCalls.Publish;
+import io.ashlar.ops.csi.message.ControllerCalls.Published;
+import io.ashlar.ops.csi.message.ControllerCalls.Unpublish;
+import io.ashlar.ops.csi.message.Messages;
+import io.ashlar.ops.runner.TestCatalog;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Publishes volumes to nodes that attach with NVMe, with an in-memory metadata group. */
+class NvmePublishingTest {
+
+    private static final String NODE = Publishing.nvmeNodeId("worker-1");
+    private static final String NQN =
+            "nqn.2026-12.io.ashlar:00000000-0000-0001-0000-000000000002:1";
+
+    private final Cluster cluster = new CsiCluster(new TestCatalog(), Optional::empty);
+    private final NvmePublications publications = new NvmePublications(cluster, NODE);
+    private final Methods methods = new Methods();
+
+    NvmePublishingTest() {
+        new Publishing(cluster, new OperationLocks()).addTo(methods);
+    }
+
+    private void listen(int port) {
+        cluster.submit(
+                new Command.AdvertiseNvme(
+                        new Holder(new ServerId("server-1"), 7),
+                        Optional.of(new HostPort("127.0.0.1", port))),
+                Answer.Done.class);
+    }
+
+    private Map<String, String> publish(String volume, String node) {
+        Capability alone =
+                new Capability(
+                        Optional.of(new Capability.Block()),
+                        Optional.empty(),
+                        Optional.of(new Capability.Access(AccessMode.SINGLE_NODE_WRITER)));
+        byte[] request =
+                Messages.encode(new Publish(volume, node, Optional.of(alone), false, Map.of()));
+        byte[] response = methods.call("csi.v1.Controller/ControllerPublishVolume", request);
+        return Messages.decode(Published.class, response).context();
+    }
+
+    private void unpublish() {
+        methods.call(
+                "csi.v1.Controller/ControllerUnpublishVolume",
+                Messages.encode(new Unpublish("data", NODE)));
+    }
+
+    private Status refusal(String volume, String node) {
+        return assertThrows(CallFailure.class, () -> publish(volume, node)).status();
+    }
+
+    @Test
+    void passesTheSubsystemItsUuidAndItsAddresses() {
+        listen(4420);
+        Map<String, String> expected =
+                Map.of(
+                        "export",
+                        "data:1",
+                        "subsystem",
+                        NQN,
+                        "uuid",
+                        SubsystemNqn.parse(NQN).orElseThrow().namespaceUuid().toString(),
+                        "addresses",
+                        "127.0.0.1:4420");
+        assertEquals(expected, publish("data", NODE));
+        assertEquals(expected, publish("data", NODE));
+        assertEquals(
+                Status.FAILED_PRECONDITION, refusal("data", Publishing.nvmeNodeId("worker-2")));
+        assertEquals(Status.NOT_FOUND, refusal("missing", NODE));
+        assertEquals(Status.NOT_FOUND, refusal("log", "nqn.2014-08.org.example:other"));
+    }
+
+    @Test
+    void publishesNothingWhileNoServerListens() {
+        assertEquals(Status.ABORTED, refusal("data", NODE));
+        listen(4420);
+        assertEquals("data:1", publish("data", Publishing.nvmeNodeId("worker-2")).get("export"));
+    }
+
+    @Test
+    void theNodeLearnsNewAddressesUntilItsPublicationEnds() {
+        listen(4420);
+        NvmeTarget target = NvmeTarget.of(publish("data", NODE));
+        listen(4421);
+        assertEquals(
+                Optional.of(List.of(new HostPort("127.0.0.1", 4421))),
+                publications.addresses("data", target));
+        assertEquals(Optional.empty(), publications.addresses("deleted", target));
+
+        NvmeTarget log = NvmeTarget.of(publish("log", NODE));
+        NvmeTarget ofAnotherId =
+                new NvmeTarget(target.export(), log.subsystem(), log.uuid(), log.addresses());
+        assertEquals(Optional.empty(), publications.addresses("data", ofAnotherId));
+
+        unpublish();
+        assertEquals(Optional.empty(), publications.addresses("data", target));
+        NvmeTarget next = NvmeTarget.of(publish("data", NODE));
+        assertEquals(NODE + ":1", target.hostNqn(NODE));
+        assertEquals(NODE + ":3", next.hostNqn(NODE));
+        assertEquals(Optional.empty(), publications.addresses("data", target));
+    }
+}
