@@ -58,7 +58,7 @@ class BackupIT {
         cluster = shared;
         store = Files.createDirectory(directory.resolve("store"));
         key = Files.writeString(directory.resolve("key"), KEY);
-        cluster.ashlar("volume", "create", "db", "--size", "256MiB");
+        cluster.ashlar("volume", "create", "db", "--size", "256MiB", "--block-size", "4096");
         io("db", "write -P 1 0 8M", "write -P 2 200M 1M", "flush");
     }
 
@@ -109,6 +109,9 @@ class BackupIT {
         backup("restore", "db", "--to", "new");
         io("new", "read -P 1 0 4k", "read -P 3 4k 4k", "read -P 1 8k 8184k");
         io("new", "read -P 0 200M 512k", "read -P 2 205312k 512k");
+        JsonNode restored =
+                LocalCluster.json(cluster.ashlar("-o", "json", "volume", "show", "new"));
+        assertEquals(4096, restored.get("blockSize").asInt());
     }
 
     /**
@@ -145,7 +148,7 @@ class BackupIT {
     void whatCannotBeRestoredIsRefusedAndLeavesNothing() throws IOException {
         backup("create", "db");
         fails("exists", "restore", "db");
-        cluster.ashlar("volume", "create", "small", "--size", "128MiB");
+        cluster.ashlar("volume", "create", "small", "--size", "128MiB", "--block-size", "4096");
         fails("128MiB", "restore", "db", "--to", "small", "--overwrite");
         Files.writeString(key, KEY + "x");
         fails("another key", "restore", "db", "--to", "copy");

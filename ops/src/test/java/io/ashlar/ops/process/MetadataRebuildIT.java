@@ -69,10 +69,12 @@ class MetadataRebuildIT {
                                             "metadata",
                                             "rebuild",
                                             "--all-devices",
+                                            "--block-size=second=4096",
                                             "--out",
                                             tables),
                                     described));
             assertTrue(found.contains("3 volumes with 27 mirrors"), found);
+            assertTrue(found.contains("Devices do not record block sizes"), found);
             String agree =
                     cluster.ashlar(
                             words(List.of("metadata", "check", "--tables", tables), described));
@@ -103,6 +105,9 @@ class MetadataRebuildIT {
             io(cluster, "first", "read -P 1 5M 91M");
             io(cluster, "second", "read -P 2 0 96M");
             io(cluster, "third", "read -P 3 0 96M");
+
+            String shown = cluster.ashlar("volume", "show", "second");
+            assertTrue(shown.contains("block size\n4096 bytes"), shown);
 
             // The volume accepts writes again.
             io(cluster, "first", "write -P 7 32M 1M");

@@ -15,8 +15,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.raft.RaftMetadataClient;
 import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.nvmeclient.AnaState;
 import io.ashlar.ops.nvmeclient.CommandException;
@@ -25,6 +27,7 @@ import io.ashlar.ops.nvmeclient.DiscoveryEntry;
 import io.ashlar.ops.nvmeclient.HostOptions;
 import io.ashlar.ops.nvmeclient.Initiator;
 import io.ashlar.ops.nvmeclient.Status;
+import io.ashlar.ops.report.TopReport;
 import io.ashlar.ops.report.VolumeReport;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -368,6 +371,25 @@ class NvmeIT {
                                         () -> initiator.connect(address, subsystem))
                                 .status());
             }
+        }
+    }
+
+    @Test
+    void topShowsTheWritesOfAHost() {
+        try (MultipathHost host = connectAll("busy", create("busy"));
+                MetadataClient metadata =
+                        RaftMetadataClient.connect(cluster.env().get("metadata").asText())) {
+            Await.until(
+                    "the volume's write rate",
+                    LIMIT,
+                    () -> {
+                        host.write(0, block(1));
+                        Answer servers = metadata.ask(new Query.ListServers(true));
+                        return TopReport.of(((Answer.Servers) servers).reports().values());
+                    },
+                    top ->
+                            top.volumes().stream()
+                                    .anyMatch(v -> v.volume().equals("busy") && v.writes() > 0));
         }
     }
 
