@@ -1,6 +1,7 @@
 package io.ashlar.ops.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class ConsoleIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(1);
-    private static final Pattern ADDRESS = Pattern.compile("console on (http://\\S+) serves");
+    private static final Pattern ADDRESS = Pattern.compile(" on (http://\\S+) serves");
     private static final String ENTER = "\uE007";
     private static final Path PICTURES = Path.of("target", "console");
 
@@ -62,6 +63,56 @@ class ConsoleIT {
             cluster.restart("server-2");
             awaitText(browser, "#summary", "The cluster is healthy");
         }
+    }
+
+    @Test
+    @ExtendWith(OnSharedCluster.class)
+    void behindTheApiThePageShowsTheClusterOnlyWithAValidToken(LocalCluster cluster) {
+        String markup = "<img src=x onerror=alert(1)>";
+        try (Program api = cluster.daemon("api", "--listen", "127.0.0.1:0");
+                Browser browser = Browser.start(400, 900)) {
+            cluster.ashlar("volume", "create", "ledger", "--size", "1MiB");
+            cluster.ashlar("volume", "label", "ledger", "a=" + markup);
+            String token = cluster.ashlar("token", "create", "page", "--role", "viewer").strip();
+            String page = address(api).replaceFirst("/?$", "/console/");
+            browser.open(page);
+            signIn(browser, "wrong");
+            awaitText(browser, "#refusal", "The token is unknown");
+
+            signIn(browser, token);
+            awaitText(browser, "#volumes", "a=" + markup);
+            assertEquals(page, browser.value("location.href").asText());
+            assertEquals("", browser.value("Object.keys(localStorage) + document.cookie").asText());
+            browser.value("document.querySelector('#sign-out').click()");
+            awaitSignedOut(browser);
+
+            signIn(browser, token);
+            awaitText(browser, "#volumes", "ledger");
+            browser.type("/\t" + ENTER);
+            awaitText(browser, ".detail", "No snapshots");
+            cluster.ashlar("token", "revoke", "page");
+            awaitText(browser, "#refusal", "revoked");
+            awaitSignedOut(browser);
+            assertEquals(page, browser.value("location.href").asText());
+            assertEquals(
+                    List.of(),
+                    browser.complaints().stream()
+                            .filter(line -> !line.contains("status of 401"))
+                            .toList());
+            assertFalse(api.output().contains(token));
+        }
+    }
+
+    private static void signIn(Browser browser, String token) {
+        awaitText(browser, "#sign-in:not([hidden])", "Token");
+        browser.type(token + ENTER);
+    }
+
+    private static void awaitSignedOut(Browser browser) {
+        awaitText(browser, "#sign-in:not([hidden])", "Token");
+        assertFalse(
+                browser.value("document.documentElement.outerHTML").asText().contains("ledger"));
+        assertEquals(0, browser.value("sessionStorage.length").asInt());
     }
 
     private static String address(Program console) {
