@@ -118,7 +118,7 @@ record CommandScope(Role role, List<String> names, String text) {
                     new CommandScope(
                             Role.VOLUMES,
                             List.of(c.volume()),
-                            "operation %s (%s) was started%s"
+                            "job %s (%s) was started%s"
                                     .formatted(
                                             c.id(),
                                             c.kind(),

@@ -46,7 +46,7 @@ final class OperationPlans {
         if (OperationRule.isBusy(tables, token.id(), now)) {
             throw new Refusal(
                     ErrorCode.IN_USE,
-                    "token '%s' has %d running operations, which is the maximum: try again when one has ended"
+                    "token '%s' has %d running jobs, which is the maximum: try again when one has ended"
                             .formatted(token.name(), OperationRule.MAX_RUNNING));
         }
         OperationRow row =
@@ -122,7 +122,7 @@ final class OperationPlans {
     static Refusal fenced(OperationAttempt attempt) {
         return new Refusal(
                 ErrorCode.FENCED,
-                "attempt %d of operation %s is not running"
+                "attempt %d of job %s is not running"
                         .formatted(attempt.attempt(), attempt.operation()));
     }
 }
