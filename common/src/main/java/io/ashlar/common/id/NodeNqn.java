@@ -30,6 +30,11 @@ public record NodeNqn(String node, long number) {
         return Optional.of(PREFIX + name).filter(NodeNqn::isNodeId);
     }
 
+    /** Returns the name of the node with this id, or empty if it is no such id. */
+    public static Optional<String> nodeName(String id) {
+        return Optional.of(id).filter(NodeNqn::isNodeId).map(_ -> id.substring(PREFIX.length()));
+    }
+
     /** Returns whether {@link #nodeId} can return this text. */
     public static boolean isNodeId(String text) {
         return NODE.matcher(text).matches();

@@ -2,6 +2,8 @@ package io.ashlar.ops.csi;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.crypt.MasterKeys;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.common.rpc.Rpc;
 import io.ashlar.ops.csi.message.IdentityCalls.Nothing;
 import java.nio.file.Path;
@@ -9,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The CSI driver: serves its gRPC services on a Unix socket. */
 public final class Driver implements AutoCloseable {
@@ -122,6 +125,7 @@ public final class Driver implements AutoCloseable {
         }
         Optional<Disks> disks = Optional.empty();
         if (mode != Mode.CONTROLLER) {
+            checkNothingUsesTheOtherProtocol(options);
             Function<String, List<HostPort>> servers =
                     volume -> cluster.servers(volume, options.name());
             String id =
@@ -155,6 +159,21 @@ public final class Driver implements AutoCloseable {
             new Node(description, cluster, disks.get()).addTo(methods);
         }
         return new Driver(rpc.serve(socket, methods), disks);
+    }
+
+    /** The plugin would report such a volume as unstaged, without flushing or detaching it. */
+    static void checkNothingUsesTheOtherProtocol(NodeOptions options) {
+        List<String> volumes =
+                options.way() == Way.NVME
+                        ? Stream.concat(KernelDisks.volumes(), FuseDisks.volumes(options.notes()))
+                                .toList()
+                        : new NvmeNotes(options.notes()).volumes();
+        if (!volumes.isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.IN_USE,
+                    "this node has attached %s with another protocol: restore the previous --attach, and drain the node before you change it"
+                            .formatted(volumes));
+        }
     }
 
     /** Stops serving. Attached volumes stay attached. */

@@ -15,10 +15,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Attaches volumes on machines without the kernel's NBD driver. qemu-storage-daemon exports the
@@ -50,15 +52,29 @@ final class FuseDisks implements Disks {
         this.directory = directory;
         this.cgroups = cgroups;
         this.servers = servers;
+        exports(directory).forEach(this::takeOver);
+    }
+
+    /** The names of the volumes whose state is under this directory. */
+    static Stream<String> volumes(Path directory) {
+        return exports(directory).keySet().stream()
+                .map(stateDir -> stateDir.getFileName().toString());
+    }
+
+    /** The export names by their volumes' state directories. */
+    private static Map<Path, String> exports(Path directory) {
+        Map<Path, String> exports = new TreeMap<>();
         if (Files.isDirectory(directory)) {
-            try (DirectoryStream<Path> all = Files.newDirectoryStream(directory)) {
+            try (DirectoryStream<Path> all =
+                    Files.newDirectoryStream(directory, Files::isDirectory)) {
                 for (Path stateDir : all) {
-                    read(stateDir, "export").ifPresent(export -> takeOver(stateDir, export));
+                    read(stateDir, "export").ifPresent(export -> exports.put(stateDir, export));
                 }
             } catch (IOException e) {
                 throw FileSystems.failure(directory, e);
             }
         }
+        return exports;
     }
 
     private void takeOver(Path stateDir, String export) {

@@ -132,6 +132,13 @@ final class KernelDisks implements Disks {
     /** A device, and the export name and volume id with which it is attached. */
     private record Attached(NbdDevice device, PublishedName name, long volumeId) {}
 
+    /** The names of the volumes that are attached with the kernel's NBD driver. */
+    static Stream<String> volumes() {
+        return attached()
+                .filter(disk -> Attachment.living(disk.device()))
+                .map(disk -> disk.name().volume());
+    }
+
     private static Stream<Attached> attached() {
         return NbdDevice.all().stream().flatMap(device -> identify(device).stream());
     }

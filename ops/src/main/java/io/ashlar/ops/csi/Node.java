@@ -115,10 +115,7 @@ final class Node {
         return locks.run(
                 volume,
                 () -> {
-                    if (disks.isLost(volume) && MountTable.read().at(staging).isPresent()) {
-                        FileSystems.unmountLazily(staging);
-                    }
-                    Path device = attached(row, export, request.published(), readOnly);
+                    Path device = attached(row, export, request.published(), readOnly, staging);
                     if (capability.mount().isPresent()) {
                         reservations.during(
                                 volume, device, () -> mount(device, staging, capability, readOnly));
@@ -128,13 +125,20 @@ final class Node {
     }
 
     private Path attached(
-            VolumeRow row, String export, Map<String, String> context, boolean readOnly) {
+            VolumeRow row,
+            String export,
+            Map<String, String> context,
+            boolean readOnly,
+            Path staging) {
         String volume = row.name();
         Optional<Disk> disk = disks.find(volume);
         if (disk.filter(has -> has.isOf(row) && has.export().equals(export)).isPresent()) {
             return disk.get().device();
         }
         disk.ifPresent(old -> detachRevoked(volume, old));
+        if (disks.removesDevices() && MountTable.read().at(staging).isPresent()) {
+            FileSystems.unmountLazily(staging); // its device is gone
+        }
         return disks.attach(volume, context, readOnly);
     }
 
@@ -145,8 +149,12 @@ final class Node {
                 disks.removesDevices()
                         ? MountTable.read().fileSystemsOf(old.device())
                         : mountPoints(old.device());
+        // If the kernel has removed the device meanwhile, another volume may have its name.
+        boolean same = !disks.removesDevices() || disks.find(volume).equals(Optional.of(old));
         detach(volume, old);
-        mountPoints.forEach(FileSystems::unmountLazily);
+        if (same) {
+            mountPoints.forEach(FileSystems::unmountLazily);
+        }
     }
 
     private void detach(String volume, Disk disk) {
@@ -311,7 +319,7 @@ final class Node {
         checkExclusive(device, staging, capability);
         if (block) {
             reservations.bindNode(request.volume(), device, exposed, target, readOnly);
-        } else if (mounts.at(staging).isPresent()) {
+        } else if (mounts.at(staging).filter(mount -> mount.isOf(device)).isPresent()) {
             FileSystems.bind(staging, target, readOnly);
         } else {
             throw notStaged(request.volume());

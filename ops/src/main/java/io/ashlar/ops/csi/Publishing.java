@@ -11,7 +11,10 @@ import io.ashlar.ops.csi.message.ControllerCalls.Done;
 import io.ashlar.ops.csi.message.ControllerCalls.Publish;
 import io.ashlar.ops.csi.message.ControllerCalls.Published;
 import io.ashlar.ops.csi.message.ControllerCalls.Unpublish;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Implements the CSI Controller calls that grant and revoke a node's access to a volume. A publish
@@ -92,7 +95,7 @@ final class Publishing {
                 volume,
                 () -> {
                     try {
-                        publication(volume).unpublish(wanted.node());
+                        ids(wanted.node()).forEach(publication(volume)::unpublish);
                         cluster.awaitHeard(volume);
                     } catch (StorageException e) {
                         if (e.code() != ErrorCode.NOT_FOUND) {
@@ -101,6 +104,15 @@ final class Publishing {
                     }
                     return new Done();
                 });
+    }
+
+    /** A node has one id for each protocol, and may have changed its protocol since publishing. */
+    private static List<String> ids(String node) {
+        Optional<String> other =
+                node.startsWith(NODE)
+                        ? NodeNqn.nodeId(node.substring(NODE.length()))
+                        : NodeNqn.nodeName(node).map(name -> NODE + name);
+        return Stream.concat(Stream.of(node), other.stream()).toList();
     }
 
     private VolumePublication publication(String volume) {

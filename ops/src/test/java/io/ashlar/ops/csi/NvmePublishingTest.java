@@ -2,8 +2,10 @@ package io.ashlar.ops.csi;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.common.rpc.CallFailure;
@@ -18,10 +20,14 @@ import io.ashlar.ops.csi.message.ControllerCalls.Published;
 import io.ashlar.ops.csi.message.ControllerCalls.Unpublish;
 import io.ashlar.ops.csi.message.Messages;
 import io.ashlar.ops.runner.TestCatalog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Publishes volumes to nodes that attach with NVMe, with an in-memory metadata group. */
 class NvmePublishingTest {
@@ -87,6 +93,43 @@ class NvmePublishingTest {
                 Status.FAILED_PRECONDITION, refusal("data", Publishing.nvmeNodeId("worker-2")));
         assertEquals(Status.NOT_FOUND, refusal("missing", NODE));
         assertEquals(Status.NOT_FOUND, refusal("log", "nqn.2014-08.org.example:other"));
+    }
+
+    @Test
+    void unpublishingFencesANodeThatHasChangedItsProtocol() {
+        listen(4420);
+        publish("data", NODE);
+
+        methods.call(
+                "csi.v1.Controller/ControllerUnpublishVolume",
+                Messages.encode(new Unpublish("data", Driver.nodeId("worker-1"))));
+
+        assertEquals(
+                List.of(),
+                new ClusterRequests(cluster).volume("data").volume().publications().rows());
+    }
+
+    @Test
+    void thePluginDoesNotStartWhileVolumesUseTheOtherProtocol(@TempDir Path notes)
+            throws IOException {
+        listen(4420);
+        new NvmeNotes(notes).write("data", NvmeTarget.of(publish("data", NODE)));
+        Files.writeString(Files.createDirectory(notes.resolve("log")).resolve("export"), "log:1");
+
+        Map.of(Driver.Way.NVME, "[log]", Driver.Way.FUSE, "[data]", Driver.Way.KERNEL, "[data]")
+                .forEach((way, volumes) -> {
+                    var options =
+                            new Driver.NodeOptions("worker-1", Optional.empty(), way, 0, notes);
+                    String message =
+                            String.valueOf(
+                                    assertThrows(
+                                                    StorageException.class,
+                                                    () ->
+                                                            Driver.checkNothingUsesTheOtherProtocol(
+                                                                    options))
+                                            .getMessage());
+                    assertTrue(message.contains(volumes), message);
+                });
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.NodeNqn;
 import io.ashlar.common.id.Nqn;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Answer;
@@ -93,6 +94,12 @@ final class PublicationPlans {
             throw new Refusal(
                     ErrorCode.INVALID,
                     "a host's NQN must have 5 to 223 printable ASCII characters, and no spaces");
+        }
+        if (NodeNqn.parse(node).isPresent()) {
+            throw new Refusal(
+                    ErrorCode.INVALID,
+                    "'%s' ends with a publication's number: publish to '%s'"
+                            .formatted(node, NodeNqn.withoutNumber(node)));
         }
         if (node.isEmpty() || node.length() > MAX_NODE_NAME) {
             throw new Refusal(
