@@ -81,8 +81,8 @@ class Cluster:
     """Three metadata peers and some servers, until closed. They start from the ops directory
     `first_build`, and restart from this one."""
 
-    def __init__(self, directory, *options, encrypted=False, first_build=OPS):
-        self.directory, self.first_build = directory, first_build
+    def __init__(self, directory, *options, encrypted=False, first_build=None):
+        self.directory, self.first_build = directory, first_build or OPS
         self.key = [master_key(directory.parent)] if encrypted else []
         try:
             self.control("start", *options, *(f"--server-option={option}" for option in self.key),
@@ -93,9 +93,10 @@ class Cluster:
                 self.control("stop")
             raise
 
-    def control(self, command: str, *options: object, build: pathlib.Path = OPS) -> None:
+    def control(self, command: str, *options: object, build: pathlib.Path | None = None) -> None:
         with signals_deferred():
-            run(build / "local-cluster", command, "--dir", self.directory, *options, own_session=True)
+            run((build or OPS) / "local-cluster", command, "--dir", self.directory, *options,
+                own_session=True)
 
     def look(self):
         self.env = json.loads(run(OPS / "local-cluster", "env", "--dir", self.directory))
