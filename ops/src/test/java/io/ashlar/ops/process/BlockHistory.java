@@ -5,11 +5,15 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Records concurrent reads and writes of blocks, and checks with {@code faulting/history.py} that
@@ -18,11 +22,6 @@ import java.util.function.Supplier;
 final class BlockHistory {
 
     static final int BLOCK_BYTES = 4096;
-
-    private static final String OPERATION =
-            """
-            {"do": "%s", "block": %d, "stamp": %d, "began": %d, "ended": %d, "outcome": "ok"}\
-            """;
 
     private static final String CHECK =
             """
@@ -35,7 +34,20 @@ final class BlockHistory {
     /** The stamp of a block whose parts differ. No write has it. */
     private static final long TORN = -1;
 
-    private final Queue<String> operations = new ConcurrentLinkedQueue<>();
+    private record Operation(String kind, int block, long stamp, long began, long ended) {
+        String json() {
+            return """
+            {"do": "%s", "block": %d, "stamp": %d, "began": %d, "ended": %d, "outcome": "ok"}\
+            """
+                    .formatted(kind, block, stamp, began, ended);
+        }
+
+        boolean overlaps(long from, long to) {
+            return began <= to && from <= ended;
+        }
+    }
+
+    private final Queue<Operation> operations = new ConcurrentLinkedQueue<>();
     private final AtomicLong stamps = new AtomicLong();
 
     /** Passes new content for a block to a blocking write. */
@@ -47,7 +59,7 @@ final class BlockHistory {
         }
         long began = System.nanoTime();
         write.accept(data.array());
-        operations.add(OPERATION.formatted("write", block, stamp, began, System.nanoTime()));
+        operations.add(new Operation("write", block, stamp, began, System.nanoTime()));
     }
 
     /** Runs a blocking read of a block. */
@@ -59,16 +71,44 @@ final class BlockHistory {
         while (data.hasRemaining()) {
             stamp = data.getLong() == stamp ? stamp : TORN;
         }
-        operations.add(OPERATION.formatted("read", block, stamp, began, ended));
+        operations.add(new Operation("read", block, stamp, began, ended));
     }
 
     int size() {
         return operations.size();
     }
 
-    /** Returns one line for each block whose history is not linearizable. */
-    String violations(Path scratch) throws IOException {
-        Path file = Files.write(scratch.resolve("history.jsonl"), operations);
+    /**
+     * Returns one line for each block whose history breaks guarantee P3. A write that was in flight
+     * while the coordinator changed may have been resent, and so may have taken effect more than
+     * once before its acknowledgement. Only the reads of it that began afterwards count; every
+     * other write must take effect exactly once.
+     *
+     * @param changeBegan the {@code System.nanoTime()} before the coordinator changed
+     * @param changeEnded the time after that
+     */
+    String violations(Path scratch, long changeBegan, long changeEnded) throws IOException {
+        List<Operation> resent =
+                operations.stream()
+                        .filter(each ->
+                                each.kind.equals("write")
+                                        && each.overlaps(changeBegan, changeEnded))
+                        .toList();
+        Map<Long, Operation> byStamp =
+                resent.stream().collect(Collectors.toMap(Operation::stamp, each -> each));
+        List<String> lines = new ArrayList<>();
+        for (Operation each : operations) {
+            Operation write = byStamp.get(each.stamp);
+            boolean early =
+                    each.kind.equals("read")
+                            && write != null
+                            && write.block == each.block
+                            && each.overlaps(write.began, write.ended);
+            if (!early) {
+                lines.add(each.json());
+            }
+        }
+        Path file = Files.write(scratch.resolve("history.jsonl"), lines);
         return Program.run(
                 Duration.ofMinutes(1), Writer.PYTHON, "-B", "-c", CHECK, file.toString());
     }

@@ -13,12 +13,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.common.config.HostPort;
+import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.raft.RaftMetadataClient;
+import io.ashlar.ops.action.VolumeHandover;
 import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.nvmeclient.AnaState;
 import io.ashlar.ops.nvmeclient.CommandException;
@@ -240,6 +242,8 @@ class NvmeIT {
         String export = publish("both", "--node", "node-1", "--shared").get("export").asText();
         BlockHistory history = new BlockHistory();
         AtomicBoolean stop = new AtomicBoolean();
+        long handoverBegan;
+        long handoverEnded;
         try (MultipathHost host = connectAll("both", subsystem);
                 BulkClient nbd = cluster.attach("server-2", export)) {
             List<CompletableFuture<?>> clients = new ArrayList<>();
@@ -254,14 +258,21 @@ class NvmeIT {
             }
             try {
                 awaitMore(history, clients);
-                cluster.ashlar("volume", "handover", "both", "--to", "server-3");
+                handoverBegan = System.nanoTime();
+                new VolumeHandover(cluster.metadata(), "both")
+                        .run(Optional.of(new ServerId("server-3")));
+                // The handover ends when both clients are served again, here on a block of no
+                // history.
+                host.write(3L * BLOCK, new byte[BLOCK]);
+                nbd.write(3L * BLOCK, new byte[BLOCK], 0, BLOCK);
+                handoverEnded = System.nanoTime();
                 awaitMore(history, clients);
             } finally {
                 stop.set(true);
             }
             clients.forEach(CompletableFuture::join);
         }
-        assertEquals("", history.violations(scratch));
+        assertEquals("", history.violations(scratch, handoverBegan, handoverEnded));
     }
 
     private static CompletableFuture<?> useBlocks(
