@@ -127,13 +127,14 @@ class ConsoleIT {
                 .orElseThrow();
     }
 
+    /** A hidden element has text too, but cannot take the keys that a test types next. */
     private static void awaitText(Browser browser, String selector, String wanted) {
         Await.until(
                 wanted,
                 LIMIT,
                 () ->
                         browser.value(
-                                        "document.querySelector('%s')?.innerText ?? ''"
+                                        "[document.querySelector('%s')].find(e => !e?.closest('[hidden]'))?.innerText ?? ''"
                                                 .formatted(selector))
                                 .asText(),
                 text -> text.contains(wanted));
