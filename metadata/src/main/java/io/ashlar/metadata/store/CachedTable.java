@@ -20,7 +20,7 @@ final class CachedTable<K, V> {
         return new View(stored);
     }
 
-    private final class View extends ReadOnlyTable<K, V> {
+    private final class View extends ForwardingTable<K, V> {
         View(Table<K, V> stored) {
             super(stored);
         }
@@ -39,6 +39,16 @@ final class CachedTable<K, V> {
                 cached = Optional.of(rows);
             }
             cached.orElseThrow().forEach(visitor);
+        }
+
+        @Override
+        public void put(K key, V row) {
+            throw new UnsupportedOperationException("a view is read only");
+        }
+
+        @Override
+        public void remove(K key) {
+            throw new UnsupportedOperationException("a view is read only");
         }
     }
 }

@@ -7,11 +7,11 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read-only table that keeps the rows of its latest lookups. Planning looks up the same few
- * mirrors and volumes many times in a row, and each lookup in RocksDB takes microseconds. The
- * underlying table must not change. Thread-safe.
+ * A table that keeps the decoded rows of its latest lookups. Planning and applying an event look up
+ * the same few rows many times, and each lookup takes microseconds. The underlying table must
+ * change only through this one. Thread-safe while nothing writes.
  */
-final class RecentRows<K, V> extends ReadOnlyTable<K, V> {
+final class RecentRows<K, V> extends ForwardingTable<K, V> {
 
     private static final int SLOTS = 64;
 
@@ -26,7 +26,7 @@ final class RecentRows<K, V> extends ReadOnlyTable<K, V> {
 
     @Override
     public Optional<V> get(K key) {
-        int slot = Math.floorMod(key.hashCode(), SLOTS);
+        int slot = slot(key);
         Lookup<K, V> last = slots.get(slot);
         if (last == null || !last.key().equals(key)) {
             last = new Lookup<>(key, stored.get(key));
@@ -38,5 +38,22 @@ final class RecentRows<K, V> extends ReadOnlyTable<K, V> {
     @Override
     public void scan(BiConsumer<? super K, ? super V> visitor) {
         stored.scan(visitor);
+    }
+
+    /** Does not cache the row, so that a lookup always returns what the stored bytes decode to. */
+    @Override
+    public void put(K key, V row) {
+        slots.set(slot(key), null);
+        stored.put(key, row);
+    }
+
+    @Override
+    public void remove(K key) {
+        slots.set(slot(key), null);
+        stored.remove(key);
+    }
+
+    private int slot(K key) {
+        return Math.floorMod(key.hashCode(), SLOTS);
     }
 }

@@ -126,9 +126,7 @@ public final class Store implements AutoCloseable {
                     new StoredTables(
                             bytes,
                             servers.over(new StoredTable<>(Column.SERVERS, bytes)),
-                            devices.over(new StoredTable<>(Column.DEVICES, bytes)),
-                            new RecentRows<>(new StoredTable<>(Column.VOLUMES, bytes)),
-                            new RecentRows<>(new StoredTable<>(Column.LOCATIONS, bytes)));
+                            devices.over(new StoredTable<>(Column.DEVICES, bytes)));
         }
         try (bytes) {
             return reading.apply(view);

@@ -49,7 +49,10 @@ record StoredTables(
         Table<ServerId, ServerRow> servers,
         Table<DeviceId, DeviceRow> devices,
         Table<VolumeId, VolumeRow> volumes,
-        Table<MirrorId, LocationRow> locations)
+        Table<ExtentId, ExtentRow> extents,
+        Table<MirrorId, LocationRow> locations,
+        Table<Long, TokenRow> tokens,
+        Table<String, Quota> prefixUsage)
         implements Tables {
 
     private static final byte[] CLUSTER = Keys.text("cluster");
@@ -62,13 +65,27 @@ record StoredTables(
 
     private static final byte[] TALLY = Keys.text("tally");
 
+    /** Caches the rows that one log entry reads repeatedly. */
     StoredTables(Bytes bytes) {
+        this(bytes, recent(Column.SERVERS, bytes), recent(Column.DEVICES, bytes));
+    }
+
+    /** Uses the given tables for servers and devices, whose caches outlive this object. */
+    StoredTables(
+            Bytes bytes, Table<ServerId, ServerRow> servers, Table<DeviceId, DeviceRow> devices) {
         this(
                 bytes,
-                new StoredTable<>(Column.SERVERS, bytes),
-                new StoredTable<>(Column.DEVICES, bytes),
-                new StoredTable<>(Column.VOLUMES, bytes),
-                new StoredTable<>(Column.LOCATIONS, bytes));
+                servers,
+                devices,
+                recent(Column.VOLUMES, bytes),
+                recent(Column.EXTENTS, bytes),
+                recent(Column.LOCATIONS, bytes),
+                recent(ApiColumns.TOKENS, bytes),
+                recent(ApiColumns.PREFIX_USAGE, bytes));
+    }
+
+    private static <K, V> Table<K, V> recent(Column<K, V> column, Bytes bytes) {
+        return new RecentRows<>(new StoredTable<>(column, bytes));
     }
 
     @Override
@@ -79,11 +96,6 @@ record StoredTables(
     @Override
     public Table<UUID, VolumeId> requests() {
         return new StoredTable<>(Column.REQUESTS, bytes);
-    }
-
-    @Override
-    public Table<ExtentId, ExtentRow> extents() {
-        return new StoredTable<>(Column.EXTENTS, bytes);
     }
 
     @Override
@@ -154,16 +166,6 @@ record StoredTables(
     @Override
     public Table<String, VolumeId> formerNames() {
         return new StoredTable<>(ApiColumns.FORMER_NAMES, bytes);
-    }
-
-    @Override
-    public Table<Long, TokenRow> tokens() {
-        return new StoredTable<>(ApiColumns.TOKENS, bytes);
-    }
-
-    @Override
-    public Table<String, Quota> prefixUsage() {
-        return new StoredTable<>(ApiColumns.PREFIX_USAGE, bytes);
     }
 
     @Override

@@ -86,6 +86,27 @@ class StoreTest {
         assertTrue(checkpoints > 2, "too few checkpoints: " + checkpoints);
     }
 
+    /** The events of one entry share caches of decoded rows. */
+    @ParameterizedTest
+    @ValueSource(longs = {4, 5})
+    void anEventSeesTheChangesOfEarlierEventsInItsEntry(long seed, @TempDir Path directory) {
+        List<Stamped> log =
+                Drawn.run(new MemoryTables(), seed, 2000).stream()
+                        .map(event -> new Stamped(event, 1))
+                        .toList();
+        MemoryTables memory = new MemoryTables();
+        try (LiveTables tables = new LiveTables(directory)) {
+            tables.rebuild(Optional.empty());
+            for (int i = 0; i < log.size(); i += 64) {
+                List<Stamped> entry = log.subList(i, Math.min(log.size(), i + 64));
+                assertEquals(
+                        Chronicle.apply(memory, entry),
+                        tables.apply(new Applied(1, i), t -> Chronicle.apply(t, entry)));
+            }
+            assertHolds(memory, tables);
+        }
+    }
+
     @Test
     void aRebuildForgetsWhatIsNotInTheCheckpoint(@TempDir Path directory) {
         try (LiveTables tables = new LiveTables(directory.resolve("live"))) {

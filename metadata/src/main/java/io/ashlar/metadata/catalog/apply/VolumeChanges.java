@@ -50,7 +50,7 @@ final class VolumeChanges {
         tables.volumes().put(volume.id(), volume);
         put(tables, volume, e.extents(), e.locations());
         CloneReferences.acquire(tables, volume.origin());
-        return new Applied(new Answer.Volume(Views.volume(tables, volume.id()).orElseThrow()));
+        return new Applied(new Answer.Volume(Views.ofNew(tables, volume.id())));
     }
 
     private static void put(

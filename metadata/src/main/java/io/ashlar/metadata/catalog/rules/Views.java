@@ -28,10 +28,15 @@ public final class Views {
     private Views() {}
 
     public static Optional<VolumeView> volume(TablesView tables, VolumeId id) {
-        return tables.volumes().get(id).map(row -> of(tables, row));
+        return tables.volumes().get(id).map(row -> of(tables, row, snapshots(tables, id)));
     }
 
-    private static VolumeView of(TablesView tables, VolumeRow volume) {
+    /** Returns the view of a volume that was just created, without a scan for its snapshots. */
+    public static VolumeView ofNew(TablesView tables, VolumeId id) {
+        return of(tables, tables.volumes().get(id).orElseThrow(), List.of());
+    }
+
+    private static VolumeView of(TablesView tables, VolumeRow volume, List<SnapshotRow> snapshots) {
         List<ExtentRow> extents = new ArrayList<>(volume.extents().size());
         Map<MirrorId, LocationRow> locations = new HashMap<>();
         Map<ServerId, ServerRow> servers = new HashMap<>();
@@ -47,7 +52,6 @@ public final class Views {
         volume.lease()
                 .holder()
                 .ifPresent(h -> servers.computeIfAbsent(h.server(), s -> server(tables, s)));
-        List<SnapshotRow> snapshots = snapshots(tables, volume.id());
         return new VolumeView(
                 volume,
                 extents,

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-/** The base of the caching views: refuses writes, and reads ranges from the stored table. */
-abstract class ReadOnlyTable<K, V> implements Table<K, V> {
+/** The base of the caching tables: passes range reads to the stored table. */
+abstract class ForwardingTable<K, V> implements Table<K, V> {
 
     final Table<K, V> stored;
 
-    ReadOnlyTable(Table<K, V> stored) {
+    ForwardingTable(Table<K, V> stored) {
         this.stored = stored;
     }
 
@@ -22,15 +22,5 @@ abstract class ReadOnlyTable<K, V> implements Table<K, V> {
     @Override
     public List<Map.Entry<K, V>> page(K first, K last, int most) {
         return stored.page(first, last, most);
-    }
-
-    @Override
-    public void put(K key, V row) {
-        throw new UnsupportedOperationException("a view is read only");
-    }
-
-    @Override
-    public void remove(K key) {
-        throw new UnsupportedOperationException("a view is read only");
     }
 }
