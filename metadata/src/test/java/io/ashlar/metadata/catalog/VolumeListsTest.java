@@ -102,6 +102,16 @@ class VolumeListsTest {
     }
 
     @Test
+    void aSmallPageIsFullEvenIfVolumesAreFilteredOut() {
+        VolumeSelection wanted = new VolumeSelection("", Optional.of(VolumeState.DEGRADED), "", 20);
+
+        Answer.Volumes page = (Answer.Volumes) catalog.ask(new Query.ListVolumes(true, wanted));
+
+        assertEquals(20, page.volumes().size());
+        assertEquals(page.volumes().getLast().name(), page.next());
+    }
+
+    @Test
     void aGroupThatKnowsNoSelectionsIsUnderstood() {
         VolumePages old =
                 new VolumePages(query ->

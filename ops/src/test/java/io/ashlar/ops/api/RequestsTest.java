@@ -164,6 +164,15 @@ class RequestsTest {
     }
 
     @Test
+    void aPageOfEventsIsFullEvenIfOthersAreFilteredOut() {
+        api.createWithSnapshot("a", "b", "c", "d");
+
+        JsonNode page = api.admin.send("GET /v1/events?volume=d&limit=1").expect(200);
+
+        assertEquals(List.of("volume-created"), page.get("items").findValuesAsText("kind"));
+    }
+
+    @Test
     void selectsVolumesByLabel() {
         api.createWithSnapshot("a", "b", "c");
         api.admin.send("PATCH /v1/volumes/a/labels {'set':{'team':'x=y'}}").expect(200);

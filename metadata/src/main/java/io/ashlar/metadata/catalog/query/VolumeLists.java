@@ -46,7 +46,9 @@ public final class VolumeLists {
         int scanLimit = wanted.most() == 0 ? Integer.MAX_VALUE : VolumePages.PAGE;
         List<VolumeRow> volumes = new ArrayList<>();
         List<VolumeHealth> healths = new ArrayList<>();
-        List<Map.Entry<String, VolumeId>> names = tables.names().page(first, last, scanLimit);
+        // One name more than the page holds shows whether another page follows.
+        int nameLimit = most < scanLimit ? most + 1 : scanLimit;
+        List<Map.Entry<String, VolumeId>> names = tables.names().page(first, last, nameLimit);
         long labelBytes = 0;
         for (int i = 0; i < names.size(); i++) {
             VolumeRow volume = tables.volumes().get(names.get(i).getValue()).orElseThrow();
@@ -55,6 +57,9 @@ public final class VolumeLists {
                 volumes.add(volume);
                 labelBytes += Labels.bytes(volume.labels());
                 found.ifPresent(healths::add);
+            } else if (names.size() == nameLimit && nameLimit < scanLimit) {
+                nameLimit = scanLimit;
+                names = tables.names().page(first, last, nameLimit);
             }
             boolean full =
                     volumes.size() == most || (wanted.most() > 0 && labelBytes >= MAX_LABEL_BYTES);

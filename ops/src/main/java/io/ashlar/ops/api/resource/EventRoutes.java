@@ -58,8 +58,8 @@ final class EventRoutes {
                         .streams(EventRoutes::open));
     }
 
-    private static Answer.News read(Call call, long from) {
-        return call.cluster().ask(new Query.ReadNews(from, READ_AT_ONCE), Answer.News.class);
+    private static Answer.News read(Call call, long from, int count) {
+        return call.cluster().ask(new Query.ReadNews(from, count), Answer.News.class);
     }
 
     private static Function<Answer.News, List<Event>> selection(Call call) {
@@ -73,11 +73,21 @@ final class EventRoutes {
     }
 
     private static Page<Event> list(Call call) {
+        // One event more than the page holds is enough, unless some are filtered out.
+        int enough = call.paging().limit() + 1;
+        Page<Event> page = list(call, enough);
+        return page.items().size() < call.paging().limit() && page.next().isPresent()
+                ? list(call, READ_AT_ONCE)
+                : page;
+    }
+
+    /** Returns the page that can be filled from the next {@code count} events. */
+    private static Page<Event> list(Call call, int count) {
         Paging paging = call.paging();
         Function<Answer.News, List<Event>> selection = selection(call);
-        Answer.News news = read(call, paging.afterNumber() + 1);
+        Answer.News news = read(call, paging.afterNumber() + 1, count);
         Page<Event> page = paging.of(selection.apply(news), event -> Paging.key(event.number()));
-        return page.next().isEmpty() && news.rows().size() == READ_AT_ONCE
+        return page.next().isEmpty() && news.rows().size() == count
                 ? Paging.page(page.items(), Paging.key(news.rows().getLast().number()))
                 : page;
     }
@@ -91,7 +101,7 @@ final class EventRoutes {
         }
         long first =
                 after.map(number -> Long.parseLong(number) + 1)
-                        .orElseGet(() -> read(call, -1).next());
+                        .orElseGet(() -> read(call, -1, 1).next());
         return out -> follow(call, selection, first, out);
     }
 
@@ -100,7 +110,7 @@ final class EventRoutes {
             Call call, Function<Answer.News, List<Event>> selection, long first, Responder out) {
         long next = first;
         for (int polls = 0; call.isTokenValid(); polls++) {
-            Answer.News news = read(call, next);
+            Answer.News news = read(call, next, READ_AT_ONCE);
             String text =
                     selection.apply(news).stream()
                             .map(event ->

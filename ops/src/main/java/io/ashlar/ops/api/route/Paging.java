@@ -46,9 +46,10 @@ public record Paging(String after, int limit) {
         return CURSOR.invalid("is not the 'next' of a page of this list");
     }
 
-    /** Returns a sort key that orders numbers correctly. */
+    /** Returns a sort key that orders numbers correctly. The number must not be negative. */
     public static String key(long number) {
-        return "%019d".formatted(number);
+        String digits = Long.toString(number);
+        return "0".repeat(19 - digits.length()) + digits;
     }
 
     /** Returns the number after which the page starts, in a list whose keys are numbers. */
