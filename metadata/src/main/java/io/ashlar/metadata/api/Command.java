@@ -153,9 +153,21 @@ public sealed interface Command {
      *     volume that has snapshots, unless they are kept
      * @param keepSnapshots whether its snapshots outlive it. They can then still be read, cloned
      *     and deleted, and the volume's name is reserved until the last of them is deleted
+     * @param expected the id that the volume must have; the command is refused with {@code
+     *     CONFLICT} if another volume has taken the name. Earlier versions ignore it
      */
-    record DeleteVolume(String name, boolean force, boolean snapshots, boolean keepSnapshots)
+    record DeleteVolume(
+            String name,
+            boolean force,
+            boolean snapshots,
+            boolean keepSnapshots,
+            Optional<VolumeId> expected)
             implements Command {
+
+        /** Creates a command that deletes whichever volume has the name. */
+        public DeleteVolume(String name, boolean force, boolean snapshots, boolean keepSnapshots) {
+            this(name, force, snapshots, keepSnapshots, Optional.empty());
+        }
 
         /** Creates a command that keeps no snapshots. */
         public DeleteVolume(String name, boolean force, boolean snapshots) {

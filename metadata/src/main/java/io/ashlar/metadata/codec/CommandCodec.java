@@ -95,7 +95,8 @@ public final class CommandCodec {
                             .setName(c.name())
                             .setForce(c.force())
                             .setSnapshots(c.snapshots())
-                            .setKeepSnapshots(c.keepSnapshots());
+                            .setKeepSnapshots(c.keepSnapshots())
+                            .setExpected(c.expected().map(VolumeId::value).orElse(0L));
             case Command.RegisterServer c -> p.setRegisterServer(register(c));
             case Command.AdvertiseNvme c ->
                     p.setAdvertiseNvme(NvmeCodec.advertisement(c.process(), c.address()));
@@ -194,7 +195,10 @@ public final class CommandCodec {
                             p.getDeleteVolume().getName(),
                             p.getDeleteVolume().getForce(),
                             p.getDeleteVolume().getSnapshots(),
-                            p.getDeleteVolume().getKeepSnapshots());
+                            p.getDeleteVolume().getKeepSnapshots(),
+                            Optional.of(p.getDeleteVolume().getExpected())
+                                    .filter(id -> id != 0)
+                                    .map(VolumeId::new));
             case PLAN_SNAPSHOTS -> SnapshotCodec.decode(p.getPlanSnapshots());
             case SNAPSHOT_TAKEN -> SnapshotCodec.decode(p.getSnapshotTaken());
             case ADVANCE_SNAPSHOT -> SnapshotCodec.decode(p.getAdvanceSnapshot());

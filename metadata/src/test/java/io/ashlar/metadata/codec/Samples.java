@@ -491,7 +491,8 @@ final class Samples {
                         "no",
                         Optional.of(ErrorCode.DENIED)),
                 new Command.CreateVolume(UUID_1, "db", 1L << 30, 0, POLICY).withLabels(LABELS),
-                new Command.CloneSnapshot(UUID_1, "db", "s", "copy", 0, POLICY).withLabels(LABELS));
+                new Command.CloneSnapshot(UUID_1, "db", "s", "copy", 0, POLICY).withLabels(LABELS),
+                new Command.DeleteVolume("db", true, false, false, Optional.of(VOLUME)));
     }
 
     private static final ServerReport REPORT =

@@ -181,8 +181,16 @@ public final class BackupRestore {
      */
     private void delete(VolumeId id) {
         for (String name : cluster.names(List.of(id)).values()) {
+            // An earlier metadata leader ignores the id in the command.
             if (cluster.findVolume(name).filter(volume -> volume.id().equals(id)).isPresent()) {
-                cluster.submit(new Command.DeleteVolume(name, true), Answer.Done.class);
+                cluster.submit(
+                        new Command.DeleteVolume(
+                                name,
+                                /* force= */ true,
+                                /* snapshots= */ false,
+                                /* keepSnapshots= */ false,
+                                Optional.of(id)),
+                        Answer.Done.class);
             }
         }
     }

@@ -2,6 +2,7 @@ package io.ashlar.ops.backup;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ObjectNames;
 import io.ashlar.common.objects.Compression;
 import io.ashlar.common.objects.ObjectStore;
 import java.util.Map;
@@ -10,7 +11,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 
 /**
  * Gives one command access to the objects of one volume in a backup store. It builds the objects'
@@ -18,12 +18,6 @@ import java.util.regex.Pattern;
  * remembers the packs that it could not read. Thread-safe.
  */
 final class VolumeStore {
-    /**
-     * Matches a valid name, by the same rule as for volumes and snapshots. Such a name cannot be
-     * used for path traversal.
-     */
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,126}");
-
     private static final int CACHED_HEADERS = 4096;
 
     private final ObjectStore objects;
@@ -52,8 +46,9 @@ final class VolumeStore {
         this.environment = environment;
     }
 
+    /** A valid name cannot be used for path traversal. */
     static boolean isName(String name) {
-        return NAME.matcher(name).matches();
+        return ObjectNames.isValid(name);
     }
 
     static String checked(String name) {

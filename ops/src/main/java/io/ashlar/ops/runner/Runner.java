@@ -4,6 +4,7 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ObjectNames;
 import io.ashlar.common.metrics.Metrics;
 import io.ashlar.common.time.Backoff;
 import io.ashlar.metadata.api.MetadataClient;
@@ -79,11 +80,11 @@ public final class Runner implements AutoCloseable {
      * @throws StorageException {@code INVALID} if the name is not valid
      */
     public static Runner start(String name, List<HostPort> group, Optional<TlsFiles> tls) {
-        if (!name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,126}")) {
+        if (!ObjectNames.isValid(name)) {
             throw new StorageException(
                     ErrorCode.INVALID,
-                    "'%s' is not a valid name for a runner: give --name 1 to 127 letters, digits, '.', '_' or '-', beginning with a letter or digit"
-                            .formatted(name));
+                    "'%s' is not a valid name for a runner: give --name %s"
+                            .formatted(name, ObjectNames.FORM));
         }
         Runner runner = new Runner(name, group, tls);
         runner.heartbeats.start();

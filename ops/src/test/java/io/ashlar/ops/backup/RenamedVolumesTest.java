@@ -64,6 +64,16 @@ class RenamedVolumesTest {
         assertConflict("data", query -> query instanceof Query.ListVolumes);
     }
 
+    @Test
+    void aDeletionWithAnIdIsRefusedForAnotherVolume() {
+        Command delete =
+                new Command.DeleteVolume("data", true, true, false, Optional.of(new VolumeId(2)));
+
+        Answer answer = catalog.submit(delete);
+
+        assertEquals(ErrorCode.CONFLICT, ((Answer.Rejected) answer).code());
+    }
+
     /** Restores to a volume, whose name the volume "log" takes after the given request. */
     private void assertConflict(String name, Predicate<Object> trigger) {
         MetadataClient swapping =

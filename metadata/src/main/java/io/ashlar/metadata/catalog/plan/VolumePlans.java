@@ -6,6 +6,7 @@ import static io.ashlar.metadata.catalog.plan.Decision.Proposed;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.ObjectNames;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -26,7 +27,6 @@ import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
 /** Validates the commands that create or delete a volume, and turns them into log events. */
@@ -42,8 +42,6 @@ final class VolumePlans {
      * takeover. With the default extent size, it allows volumes of 64 TiB.
      */
     static final int MAX_EXTENTS = 4096;
-
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,126}");
 
     private VolumePlans() {}
 
@@ -126,14 +124,10 @@ final class VolumePlans {
 
     /** Checks the name of a volume, snapshot, runner or token. */
     static void checkName(String kind, String name) {
-        if (!NAME.matcher(name).matches()) {
+        if (!ObjectNames.isValid(name)) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    kind
-                            + " name '"
-                            + name
-                            + "' must be 1 to 127 letters, digits, '.', '_' or '-', beginning with"
-                            + " a letter or digit");
+                    "%s name '%s' must be %s".formatted(kind, name, ObjectNames.FORM));
         }
     }
 
@@ -219,6 +213,11 @@ final class VolumePlans {
                         ? Views.namedOrRetained(tables, c.name())
                         : Views.named(tables, c.name());
         VolumeId id = row.id();
+        if (!c.expected().orElse(id).equals(id)) {
+            throw new Refusal(
+                    ErrorCode.CONFLICT,
+                    "another volume has taken the name '%s' meanwhile".formatted(c.name()));
+        }
         if (row.deleted()) {
             return new Proposed(new Event.VolumeDeleted(id, row.lease(), true, false, c.name()));
         }

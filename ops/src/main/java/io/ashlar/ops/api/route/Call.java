@@ -2,6 +2,7 @@ package io.ashlar.ops.api.route;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ObjectNames;
 import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.ops.api.http.Request;
@@ -9,13 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** A request that has passed its route's checks, as the route's handler sees it. */
 public final class Call {
-
-    /** The form of the names of volumes, snapshots and backups. None needs escaping in a path. */
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,126}");
 
     private final Caller caller;
     private final Request request;
@@ -88,13 +85,11 @@ public final class Call {
         return volume(path("volume"));
     }
 
-    /** Returns a name after checking its form. */
+    /** Returns a name after checking its form. A valid name needs no escaping in a path. */
     public static String name(String kind, String name) {
-        if (!NAME.matcher(name).matches()) {
+        if (!ObjectNames.isValid(name)) {
             throw new StorageException(
-                    ErrorCode.INVALID,
-                    "a %s name must be 1 to 127 letters, digits, '.', '_' or '-', beginning with a letter or digit"
-                            .formatted(kind));
+                    ErrorCode.INVALID, "a %s name must be %s".formatted(kind, ObjectNames.FORM));
         }
         return name;
     }

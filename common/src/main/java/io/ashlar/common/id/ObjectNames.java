@@ -1,0 +1,21 @@
+package io.ashlar.common.id;
+
+import io.ashlar.common.api.Internal;
+import java.util.regex.Pattern;
+
+/** The form of the names of volumes, snapshots, backups, runners and tokens. */
+@Internal
+public final class ObjectNames {
+
+    /** Describes the form, for error messages. */
+    public static final String FORM =
+            "1 to 127 letters, digits, '.', '_' or '-', beginning with a letter or digit";
+
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,126}");
+
+    private ObjectNames() {}
+
+    public static boolean isValid(String name) {
+        return NAME.matcher(name).matches();
+    }
+}
