@@ -85,6 +85,8 @@ def tutorial():
     write("demo", 0xbb, MIB)
     until("degraded", lambda: volumes.get_volume("demo").health == "degraded")
     until("unhealthy", lambda: not cluster.get_health().healthy)
+    until("explained", lambda: any("server-2 sends no heartbeats" in finding.cause
+                                   for finding in volumes.explain_volume("demo").findings))
     control("restart", "server-2")
     until("healthy", lambda: volumes.get_volume("demo").health == "healthy")
     events = ashlar.EventsApi(client).list_events(volume="demo").items

@@ -87,12 +87,7 @@ final class ExplainCommand implements Callable<Integer> {
             Overview overview = Overview.ask(metadata, () -> peers(survey));
             return new ExplainReport(overview.troubles(), overview.unexplained());
         }
-        Answer.Servers servers = ask(metadata, new Query.ListServers(true), Answer.Servers.class);
-        Answer.Status status = ask(metadata, new Query.ShowStatus(), Answer.Status.class);
-        return explainSubject(
-                metadata,
-                ClusterTables.of(servers, status.settings()).with(Overview.history(metadata)),
-                subject.get());
+        return explainSubject(metadata, Overview.cluster(metadata), subject.get());
     }
 
     /** Explains the volume, server or device with this name, searched in that order. */
@@ -146,10 +141,5 @@ final class ExplainCommand implements Callable<Integer> {
             }
         }
         return views;
-    }
-
-    private static <A extends Answer> A ask(
-            MetadataClient metadata, Query query, Class<A> expected) {
-        return Answers.expect(metadata.ask(query), expected);
     }
 }

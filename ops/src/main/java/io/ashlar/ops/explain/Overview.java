@@ -56,6 +56,18 @@ public record Overview(
     }
 
     /**
+     * Queries what the diagnosis of a single volume or server needs.
+     *
+     * @throws StorageException if a query fails
+     */
+    public static ClusterTables cluster(MetadataClient metadata) {
+        Answer.Servers servers = ask(metadata, new Query.ListServers(true), Answer.Servers.class);
+        Answer.Status status =
+                ask(metadata, new Query.ShowStatus(/* brief= */ true), Answer.Status.class);
+        return ClusterTables.of(servers, status.settings()).with(history(metadata));
+    }
+
+    /**
      * Diagnoses the cluster from answers that the caller already has.
      *
      * @param volumes at least the most degraded volumes and those whose writes wait, by name

@@ -40,6 +40,7 @@ class AccessTest {
             getVolume pvPVA
             deleteVolume PVA
             getPlacement pvPVA
+            explainVolume vVA
             changePolicy PVA {}
             changeLabels PVA {}
             growVolume PVA {'size':512}
@@ -190,7 +191,10 @@ class AccessTest {
         api.createWithSnapshot("b-secret");
         List<NewsRow> before = api.cluster.events();
         List<Probe> naming =
-                probes().stream().filter(probe -> !probe.on("x").equals(probe.on("y"))).toList();
+                probes().stream()
+                        .filter(probe -> probe.allowed.contains("P"))
+                        .filter(probe -> !probe.on("x").equals(probe.on("y")))
+                        .toList();
         assertEquals(27, naming.size());
         for (Probe probe : naming) {
             ApiClient.Reply reply = tenant.send(probe.on("b-secret"));

@@ -2,6 +2,7 @@ package io.ashlar.ops.api.resource;
 
 import static io.ashlar.ops.api.route.Access.CHANGE_VOLUMES;
 import static io.ashlar.ops.api.route.Access.READ;
+import static io.ashlar.ops.api.route.Access.READ_CLUSTER;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.ashlar.common.error.ErrorCode;
@@ -14,6 +15,7 @@ import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeState;
+import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.Arguments;
 import io.ashlar.ops.action.VolumeCreation;
 import io.ashlar.ops.action.VolumeDeletion;
@@ -28,6 +30,8 @@ import io.ashlar.ops.api.route.Page;
 import io.ashlar.ops.api.route.Paging;
 import io.ashlar.ops.api.route.Parameter;
 import io.ashlar.ops.api.route.Route;
+import io.ashlar.ops.explain.Overview;
+import io.ashlar.ops.explain.VolumeDiagnosis;
 import io.ashlar.ops.report.HandoverReport;
 import io.ashlar.ops.report.VolumeReport;
 import java.util.Arrays;
@@ -127,6 +131,12 @@ final class VolumeRoutes {
                                 READ,
                                 "Shows a volume's mirrors and NBD addresses.")
                         .answers(200, Placement.class, VolumeRoutes::placement),
+                Route.of(
+                                "GET /v1/volumes/{volume}/diagnosis",
+                                "explainVolume",
+                                READ_CLUSTER,
+                                "Explains a volume's problems: their causes, and what to do.")
+                        .answers(200, Diagnosis.class, VolumeRoutes::explain),
                 Route.of(
                                 "PATCH /v1/volumes/{volume}/policy",
                                 "changePolicy",
@@ -254,6 +264,11 @@ final class VolumeRoutes {
     private static Placement placement(Call call) {
         VolumeReport report = VolumeReport.of(call.cluster().volume(call.volume()));
         return new Placement(report.uris(), report.mirrors());
+    }
+
+    private static Diagnosis explain(Call call) {
+        VolumeView view = call.cluster().volumeOrRetained(call.volume());
+        return Diagnosis.of(VolumeDiagnosis.of(view, Overview.cluster(call.cluster())));
     }
 
     private static Volume changePolicy(Call call, Policy wanted) {

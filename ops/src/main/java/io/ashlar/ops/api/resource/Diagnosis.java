@@ -1,0 +1,49 @@
+package io.ashlar.ops.api.resource;
+
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.ashlar.ops.explain.Explanation;
+import io.ashlar.ops.explain.Finding;
+import io.ashlar.ops.explain.Urgency;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** What {@code ashlar explain} says about a volume, as the API shows it. */
+record Diagnosis(
+        @JsonPropertyDescription("`stopped`, `at-risk`, `degraded`, `notice` or `healthy`.")
+                String urgency,
+        @JsonPropertyDescription("The problems, the most urgent first.") List<Symptom> findings,
+        @JsonPropertyDescription("The effect that one more failure would have.") String outlook) {
+
+    record Symptom(
+            String urgency,
+            String description,
+            String cause,
+            @JsonPropertyDescription("What the cluster does about it by itself.") String recovery,
+            @JsonPropertyDescription("What an operator can do; empty if nothing is needed.")
+                    String advice,
+            @JsonPropertyDescription("When it began, if an event records that.")
+                    Optional<String> since) {}
+
+    static Diagnosis of(Explanation explanation) {
+        return new Diagnosis(
+                word(explanation.urgency()),
+                explanation.findings().stream().map(Diagnosis::symptom).toList(),
+                explanation.outlook());
+    }
+
+    private static Symptom symptom(Finding finding) {
+        return new Symptom(
+                word(finding.urgency()),
+                finding.what(),
+                finding.why(),
+                finding.doing(),
+                finding.todo(),
+                finding.sinceMillis().map(millis -> Instant.ofEpochMilli(millis).toString()));
+    }
+
+    private static String word(Urgency urgency) {
+        return urgency.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}
