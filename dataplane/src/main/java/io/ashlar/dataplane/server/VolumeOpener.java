@@ -5,9 +5,6 @@ import io.ashlar.dataplane.shard.Placements;
 import io.ashlar.dataplane.shard.Shard;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Reply;
-import io.ashlar.metadata.model.Holder;
-import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.time.Duration;
@@ -71,15 +68,7 @@ final class VolumeOpener {
      * count is capped, so that a large volume cannot take all permits.
      */
     private static int weight(VolumeView view) {
-        boolean held =
-                view.volume().lease().holder().filter(holder -> isAlive(view, holder)).isPresent();
-        return LEASE_WEIGHT + (held ? 0 : Math.min(EXTENTS_AT_ONCE / 4, view.extents().size()));
-    }
-
-    private static boolean isAlive(VolumeView view, Holder holder) {
-        ServerRow server = view.servers().get(holder.server());
-        return server != null
-                && server.state() == ServerState.ALIVE
-                && server.nonce() == holder.nonce();
+        return LEASE_WEIGHT
+                + (view.hasLiveHolder() ? 0 : Math.min(EXTENTS_AT_ONCE / 4, view.extents().size()));
     }
 }

@@ -69,6 +69,18 @@ public record VolumeView(
         originCuts = List.copyOf(originCuts);
     }
 
+    /** Whether the lease is held by a process that still has its metadata session. */
+    public boolean hasLiveHolder() {
+        return volume.lease().holder().filter(this::isAlive).isPresent();
+    }
+
+    private boolean isAlive(Holder holder) {
+        ServerRow server = servers.get(holder.server());
+        return server != null
+                && server.state() == ServerState.ALIVE
+                && server.nonce() == holder.nonce();
+    }
+
     /** Returns the snapshots that are not deleted. */
     public List<SnapshotRow> namedSnapshots() {
         return snapshots.stream().filter(row -> !row.deleted()).toList();

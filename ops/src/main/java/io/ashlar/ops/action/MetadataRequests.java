@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Sends requests to the metadata group. A rejection is thrown as a {@code StorageException}. */
 public interface MetadataRequests {
@@ -61,7 +62,7 @@ public interface MetadataRequests {
     /** Reads the names of a few volumes, and omits those that no longer exist. */
     default Map<VolumeId, String> names(Collection<VolumeId> volumes) {
         Map<VolumeId, String> names = new HashMap<>();
-        for (VolumeId id : volumes) {
+        for (VolumeId id : Set.copyOf(volumes)) {
             try {
                 names.put(
                         id,

@@ -9,12 +9,10 @@ import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.attach.Addresses;
 import io.ashlar.ops.report.DoneReport;
@@ -158,16 +156,7 @@ public final class VolumePublication {
 
     /** Does not wait for a dead coordinator: its successor starts with the current list. */
     private VolumeView enforced(VolumeView view) {
-        boolean coordinated =
-                view.volume().lease().holder().filter(holder -> isAlive(view, holder)).isPresent();
-        return coordinated ? CoordinatorRefresh.await(metadata, view) : view;
-    }
-
-    private static boolean isAlive(VolumeView view, Holder holder) {
-        ServerRow server = view.servers().get(holder.server());
-        return server != null
-                && server.state() == ServerState.ALIVE
-                && server.nonce() == holder.nonce();
+        return view.hasLiveHolder() ? CoordinatorRefresh.await(metadata, view) : view;
     }
 
     private Publications publications() {

@@ -7,6 +7,7 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.action.MetadataRequests;
 import io.ashlar.ops.report.ScheduledBackupsReport;
 import java.util.Comparator;
 import java.util.List;
@@ -38,11 +39,11 @@ record BackupSummary(
                         .limit(SHOWN)
                         .toList();
         Map<VolumeId, String> names =
-                VolumeNames.of(
-                        metadata,
-                        shown.stream()
-                                .flatMap(job -> job.volumes().stream().limit(NAMED))
-                                .toList());
+                MetadataRequests.over(metadata)
+                        .names(
+                                shown.stream()
+                                        .flatMap(job -> job.volumes().stream().limit(NAMED))
+                                        .toList());
         BackupSummary summary =
                 new BackupSummary(
                         ScheduledBackupsReport.of(
@@ -51,7 +52,7 @@ record BackupSummary(
                                 .collect(Collectors.toMap(JobRow::id, job -> job.volumes().size())),
                         all.jobs().size(),
                         all.jobs().stream().filter(fails).count());
-        return Scanned.json(summary, summary.total + (long) VolumeNames.COST * names.size());
+        return Scanned.json(summary, summary.total + (long) Scanned.ROWS_PER_LOOKUP * names.size());
     }
 
     /** Lists the jobs of these volumes, or all jobs. A group of an older version has none. */

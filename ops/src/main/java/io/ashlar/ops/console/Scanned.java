@@ -9,6 +9,9 @@ import io.ashlar.ops.report.Json;
  */
 record Scanned(Content content, long rows) {
 
+    /** The cost of looking up one volume, as a number of rows of a list. */
+    static final int ROWS_PER_LOOKUP = 200;
+
     static Scanned json(Object value, long rows) {
         return new Scanned(Content.json(Json.line(value)), rows);
     }

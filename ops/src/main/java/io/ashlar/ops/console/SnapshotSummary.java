@@ -8,6 +8,7 @@ import io.ashlar.metadata.api.SnapshotPages;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.action.MetadataRequests;
 import io.ashlar.ops.report.SnapshotsReport;
 import java.time.Instant;
 import java.util.Comparator;
@@ -54,10 +55,11 @@ record SnapshotSummary(List<SnapshotsReport.Snapshot> newest, long total) {
             }
         }
         Map<VolumeId, String> names =
-                VolumeNames.of(metadata, newest.stream().map(SnapshotRow::volume).toList());
+                MetadataRequests.over(metadata)
+                        .names(newest.stream().map(SnapshotRow::volume).toList());
         SnapshotsReport report = SnapshotsReport.of(names, List.copyOf(newest), Instant.now());
         return Scanned.json(
                 new SnapshotSummary(report.snapshots(), total),
-                total + (long) VolumeNames.COST * names.size());
+                total + (long) Scanned.ROWS_PER_LOOKUP * names.size());
     }
 }
