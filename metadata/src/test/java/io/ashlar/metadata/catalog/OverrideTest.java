@@ -172,6 +172,17 @@ class OverrideTest {
     }
 
     @Test
+    void namesTheMemberToChooseInsteadOfAStaleMirror() {
+        change(new Command.AddMember(EXTENT, 1, 4, B));
+        expire(1);
+
+        Answer answer = catalog.submit(override(C, 5));
+
+        String message = assertInstanceOf(Answer.Rejected.class, answer).message();
+        assertTrue(message.endsWith("choose mirror " + B), message);
+    }
+
+    @Test
     void keepsTheOtherMembersOfASetThatWaitsForALostOne() {
         change(new Command.AddMember(EXTENT, 1, 4, B));
         change(new Command.AddMember(EXTENT, 1, 5, C));

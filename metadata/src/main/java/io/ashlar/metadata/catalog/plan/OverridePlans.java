@@ -111,14 +111,19 @@ final class OverridePlans {
         List<MirrorId> online =
                 row.current().stream().filter(m -> Availability.isOnline(tables, m)).toList();
         boolean member = row.current().contains(chosen);
-        if (online.size() == row.inSync().size() || (!member && !online.isEmpty())) {
+        boolean allOnline = online.size() == row.inSync().size();
+        if (allOnline || (!member && !online.isEmpty())) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
-                    "extent %s needs no override: mirror %s is in sync, server '%s' is alive and its device is online"
+                    "extent %s needs no override: mirror %s is in sync, server '%s' is alive and its device is online%s"
                             .formatted(
                                     row.id(),
                                     online.getFirst(),
-                                    server(tables, online.getFirst())));
+                                    server(tables, online.getFirst()),
+                                    allOnline
+                                            ? ""
+                                            : "; if the volume still waits for a lost mirror, choose mirror "
+                                                    + online.getFirst()));
         }
         return member ? online : List.of(chosen);
     }
