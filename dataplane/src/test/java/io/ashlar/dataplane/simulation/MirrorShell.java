@@ -63,6 +63,6 @@ final class MirrorShell implements MirrorPort {
     @Override
     public void wakeAt(long nanos) {
         long late = world.rng().skewed(0, Nanos.millis(20));
-        process.after(process.server().clock().until(nanos) + late, () -> mirror().tick());
+        process.after(process.server().clock().until(nanos) + late, () -> process.tick(id));
     }
 }

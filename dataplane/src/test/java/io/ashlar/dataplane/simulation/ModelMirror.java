@@ -116,6 +116,11 @@ final class ModelMirror {
         return fromImage;
     }
 
+    /** Records that an operator has accepted the data of the image. */
+    void acceptImage() {
+        fromImage = false;
+    }
+
     /** Marks it as suspect: it may lack changes that were not synced. */
     void suspect(long now) {
         if (!standing.suspect()) {

@@ -8,8 +8,10 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -24,6 +26,9 @@ final class OverrideScenario {
 
     private static final int ONE_RUN_IN = 5;
 
+    /** After this time, the operator no longer expects a rollback to be reported. */
+    private static final long ROLLBACK_REPORT_TIME = Nanos.seconds(10);
+
     private enum Stage {
         AWAITED,
         UNDECIDED,
@@ -37,6 +42,10 @@ final class OverrideScenario {
     private final boolean branched;
     private final Set<LocationRow> lost = new HashSet<>();
     private final List<Server> down = new ArrayList<>();
+
+    /** Since when the operator has seen each member that is from an image, on a running server. */
+    private final Map<ModelMirror, Long> imagesSeenAt = new HashMap<>();
+
     private Stage stage = Stage.AWAITED;
 
     OverrideScenario(World world) {
@@ -203,10 +212,34 @@ final class OverrideScenario {
                 .toList();
     }
 
+    /**
+     * A member whose rollback was not detected still counts as in sync, so the metadata group
+     * refuses to promote a stale mirror in its place. The operator must then accept its data.
+     */
+    private void acceptUndetectedImages(ExtentRow row) {
+        for (MirrorId member : row.current()) {
+            Server server = serverOf(member);
+            server.device()
+                    .mirror(member)
+                    .filter(mirror -> mirror.fromImage() && !isLost(member))
+                    .ifPresent(image -> acceptIfUnreported(image, server));
+        }
+    }
+
+    private void acceptIfUnreported(ModelMirror image, Server server) {
+        long now = eventQueue.now();
+        if (server.process().isEmpty()) {
+            imagesSeenAt.remove(image);
+        } else if (now - imagesSeenAt.computeIfAbsent(image, _ -> now) > ROLLBACK_REPORT_TIME) {
+            image.acceptImage();
+        }
+    }
+
     private void decide(ExtentRow row) {
         if (!waits(row)) {
             return;
         }
+        acceptUndetectedImages(row);
         List<MirrorId> left = left(row);
         List<MirrorId> branches =
                 left.stream()

@@ -313,6 +313,11 @@ final class ServerProcess {
         mirror.received(link, message);
     }
 
+    /** As in {@code MirrorHost}, a timer does not reach a mirror that was dropped. */
+    void tick(MirrorId id) {
+        Optional.ofNullable(mirrors.get(id)).ifPresent(Mirror::tick);
+    }
+
     EpochTracker coordinatorEpochs() {
         return coordinatorEpochs;
     }

@@ -53,6 +53,20 @@ final class SimulationTest {
         assertTrue(outcome.clean(), outcome::report);
     }
 
+    /** The other member is lost, so the takeover waits until the operator keeps this one. */
+    @Test
+    void anOverrideKeepsAMemberWhoseRollbackWasNotDetected() {
+        Simulation.Outcome outcome = Simulation.run(5_114_450, BugInjector.NONE);
+        assertTrue(outcome.clean(), outcome::report);
+    }
+
+    /** A mirror is dropped while a fence waits, and a later epoch creates it again. */
+    @Test
+    void aDroppedMirrorDoesNotAdmitItsPendingFence() {
+        Simulation.Outcome outcome = Simulation.run(5_123_578, BugInjector.NONE);
+        assertTrue(outcome.clean(), outcome::report);
+    }
+
     @Test
     void runsASeedTheSameWayEveryTime() {
         Simulation.Outcome once = Simulation.run(7, BugInjector.NONE);
