@@ -28,11 +28,10 @@ class AddressChangeIT {
         try (Pods pods = new Pods(directory)) {
             startBeforeTheNamesResolve(pods);
             pods.ashlar("volume", "create", "db", "--size", "16MiB");
-            String[] uris =
-                    Stream.of(21, 22, 23, 24)
-                            .map(host -> pods.uri(host, "db"))
-                            .toArray(String[]::new);
-            try (Writer writer = Writer.start(uris)) {
+            Stream<String> uris = Stream.of(21, 22, 23, 24).map(host -> pods.uri(host, "db"));
+            String[] arguments =
+                    Stream.concat(Stream.of(Writer.paced()), uris).toArray(String[]::new);
+            try (Writer writer = Writer.start(arguments)) {
                 writer.awaitMore(WRITES, LIMIT);
                 moveAFollowerSilently(pods);
                 swapTwoPeers(pods);

@@ -68,7 +68,7 @@ class BadInputIT {
 
     /** Expects one error line that contains {@code thing}. A daemon's log lines may precede it. */
     private static void refused(String thing, String... words) {
-        String answer = cluster.ashlarFails(words);
+        String answer = cluster.launcherFails(words);
 
         List<String> errors = answer.lines().filter(line -> line.startsWith("ashlar: ")).toList();
         assertEquals(List.of(answer.lines().toList().getLast()), errors, answer);

@@ -101,7 +101,9 @@ class EncryptionIT {
 
             try (Writer writer =
                     Writer.start(
-                            cluster.uri("server-1", "busy"), cluster.uri("server-2", "busy"))) {
+                            Writer.paced(),
+                            cluster.uri("server-1", "busy"),
+                            cluster.uri("server-2", "busy"))) {
                 writer.awaitMore(100, LIMIT);
                 cluster.kill("server-1");
                 writer.awaitMore(100, LIMIT);

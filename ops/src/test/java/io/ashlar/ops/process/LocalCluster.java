@@ -16,6 +16,7 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.raft.RaftMetadataClient;
 import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.attach.BulkExport;
+import io.ashlar.ops.cli.InProcessCommand;
 import io.ashlar.ops.report.VolumeReport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -43,6 +44,9 @@ final class LocalCluster implements AutoCloseable {
     private static final long DEVICE_BYTES = 4L << 30;
     private static final Duration COMMAND_LIMIT = Duration.ofSeconds(90);
     private static final String OPS = Path.of("").toAbsolutePath().toString();
+
+    /** Whether this build's short commands run in the test's JVM, and not through the launcher. */
+    private static final boolean IN_PROCESS = TestForm.choose(true, false);
 
     private final Path directory;
     private final MetadataClient metadata;
@@ -240,7 +244,9 @@ final class LocalCluster implements AutoCloseable {
 
     /** Runs an {@code ashlar} command that must succeed, and returns its output. */
     String ashlar(String... words) {
-        return Program.run(COMMAND_LIMIT, commandLine(OPS, words));
+        return IN_PROCESS
+                ? InProcessCommand.run(COMMAND_LIMIT, arguments(words))
+                : Program.run(COMMAND_LIMIT, commandLine(OPS, words));
     }
 
     /** Like {@link #ashlar}, but with the launcher of the build that started the cluster. */
@@ -250,6 +256,13 @@ final class LocalCluster implements AutoCloseable {
 
     /** Runs an {@code ashlar} command that must fail, and returns its output. */
     String ashlarFails(String... words) {
+        return IN_PROCESS
+                ? InProcessCommand.runToFailure(COMMAND_LIMIT, arguments(words))
+                : launcherFails(words);
+    }
+
+    /** Like {@link #ashlarFails}, but always in a process of its own, as a daemon needs. */
+    String launcherFails(String... words) {
         return Program.runToFailure(COMMAND_LIMIT, commandLine(OPS, words));
     }
 
@@ -259,11 +272,14 @@ final class LocalCluster implements AutoCloseable {
     }
 
     private String[] commandLine(String ops, String... words) {
-        List<String> command = new ArrayList<>();
-        command.add(ops + "/bin/ashlar");
-        command.addAll(List.of("--metadata", layout.get("metadata").asText()));
-        command.addAll(List.of(words));
-        return command.toArray(String[]::new);
+        return Stream.concat(Stream.of(ops + "/bin/ashlar"), arguments(words).stream())
+                .toArray(String[]::new);
+    }
+
+    private List<String> arguments(String... words) {
+        return Stream.concat(
+                        Stream.of("--metadata", layout.get("metadata").asText()), Stream.of(words))
+                .toList();
     }
 
     /** Returns the current report of {@code volume show}. */
