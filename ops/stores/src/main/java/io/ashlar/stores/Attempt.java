@@ -90,8 +90,23 @@ final class Attempt {
             return await(task);
         } finally {
             if (task.cancel(true)) {
+                Thread.ofVirtual().name("s3-cancel").start(() -> interruptUntilEnded(thread));
                 thread.join(CANCELLATION);
             }
+        }
+    }
+
+    /**
+     * One interrupt is not enough. If it arrives between two reads, the SDK clears it and closes
+     * the response, which reads the rest of the body.
+     */
+    private static void interruptUntilEnded(Thread request) {
+        try {
+            while (!request.join(POLL)) {
+                request.interrupt();
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         }
     }
 

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -219,9 +220,9 @@ class S3RetriesTest extends OnBucket {
     }
 
     @Test
-    void anInterruptEndsARequestAndClosesItsConnection() {
+    void anInterruptEndsARequestAndClosesItsConnection() throws InterruptedException {
         Thread caller = Thread.currentThread();
-        CompletableFuture<IOException> closed = new CompletableFuture<>();
+        CountDownLatch closed = new CountDownLatch(1);
         server.next(
                 1,
                 exchange -> {
@@ -233,13 +234,13 @@ class S3RetriesTest extends OnBucket {
                             exchange.getResponseBody().write(' ');
                             exchange.getResponseBody().flush();
                         }
-                    } catch (IOException e) {
-                        closed.complete(e);
+                    } catch (IOException _) {
+                        closed.countDown();
                     }
                 });
         fails(ErrorCode.UNAVAILABLE, () -> open().list(""), "interrupted");
         assertTrue(Thread.interrupted());
-        closed.join();
+        closed.await();
     }
 
     @Test
