@@ -39,7 +39,7 @@ public final class Answers {
     /**
      * Retries a request while the group is unavailable, for example during start-up or an election.
      *
-     * @throws StorageException the last failure, after one minute
+     * @throws StorageException the last failure, after one minute or an interrupt
      */
     public static <T> T retryWhileUnavailable(Supplier<T> request) {
         long startNanos = System.nanoTime();
@@ -49,6 +49,7 @@ public final class Answers {
                 return request.get();
             } catch (StorageException e) {
                 if (e.code() != ErrorCode.UNAVAILABLE
+                        || Thread.currentThread().isInterrupted()
                         || System.nanoTime() - startNanos > RETRY_TIMEOUT.toNanos()) {
                     throw e;
                 }
