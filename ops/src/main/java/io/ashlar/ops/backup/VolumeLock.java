@@ -227,16 +227,18 @@ final class VolumeLock implements AutoCloseable {
     }
 
     private void release() {
-        boolean interrupted = Thread.interrupted(); // a cancelled command still releases its lock
         heartbeats.shutdownNow();
         heartbeats.close();
+        boolean interrupted = Thread.interrupted(); // a cancelled command still releases its lock
         try {
             if (acquired && isOwn()) {
                 objects.delete(heartbeat);
             }
             objects.delete(own);
         } catch (StorageException e) {
-            if (acquired) {
+            if (Thread.currentThread().isInterrupted()) {
+                release(); // the interrupt ended a request to the store
+            } else if (acquired) {
                 store.warn(
                         "cannot release the lock %s, which expires after %d minutes: %s"
                                 .formatted(heartbeat, EXPIRY.toMinutes(), e.getMessage()));

@@ -19,10 +19,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class VolumeLockTest {
 
@@ -52,6 +55,29 @@ class VolumeLockTest {
             assertTrue(attempts.await(1, TimeUnit.MINUTES), "no second attempt");
             lock.check();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void isReleasedIfTheCommandIsCancelledDuringTheRelease(int interruptedDelete) {
+        AtomicInteger deletes = new AtomicInteger();
+        ObjectStore objects =
+                new ForwardingStore(new DirectoryStore(directory)) {
+                    @Override
+                    public void delete(String name) {
+                        if (deletes.incrementAndGet() == interruptedDelete) {
+                            Thread.currentThread().interrupt();
+                            throw new StorageException(ErrorCode.UNAVAILABLE, "interrupted");
+                        }
+                        super.delete(name);
+                    }
+                };
+
+        VolumeLock.take(new VolumeStore(objects, "db", Optional.empty(), new PlainCompression()))
+                .close();
+
+        assertTrue(Thread.interrupted());
+        assertEquals(List.of(), objects.list(""));
     }
 
     /** Another process, which is told to end while it has the lock. */
