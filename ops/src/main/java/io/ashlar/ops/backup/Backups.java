@@ -3,6 +3,7 @@ package io.ashlar.ops.backup;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.ObjectNames;
 import io.ashlar.common.objects.Compression;
 import io.ashlar.common.objects.ObjectStore;
 import io.ashlar.common.objects.ObjectStores;
@@ -164,7 +165,7 @@ public final class Backups implements AutoCloseable {
     public Listing listing(Optional<String> volume) {
         List<Roots> all =
                 volume.map(List::of).orElseGet(objects::directories).stream()
-                        .filter(name -> volume.isPresent() || VolumeStore.isName(name))
+                        .filter(name -> volume.isPresent() || ObjectNames.isValid(name))
                         .map(name -> Roots.read(store(name)))
                         .toList();
         return new Listing(

@@ -2,6 +2,7 @@ package io.ashlar.ops.backup;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ObjectNames;
 import io.ashlar.common.objects.ObjectStore;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -97,7 +98,7 @@ record Roots(
         return store.objects().list(store.roots()).stream()
                 .filter(entry -> entry.bytes() <= MAX_ROOT_BYTES)
                 .map(entry -> entry.name().substring(store.roots().length()))
-                .filter(VolumeStore::isName)
+                .filter(ObjectNames::isValid)
                 .toList();
     }
 

@@ -47,12 +47,8 @@ final class VolumeStore {
     }
 
     /** A valid name cannot be used for path traversal. */
-    static boolean isName(String name) {
-        return ObjectNames.isValid(name);
-    }
-
     static String checked(String name) {
-        if (!isName(name)) {
+        if (!ObjectNames.isValid(name)) {
             throw new StorageException(ErrorCode.INVALID, "'" + name + "' is not a valid name");
         }
         return name;
