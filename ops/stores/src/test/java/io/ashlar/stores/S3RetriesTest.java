@@ -2,7 +2,6 @@ package io.ashlar.stores;
 
 import static io.ashlar.stores.BucketServer.error;
 import static io.ashlar.stores.BucketServer.text;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,11 +15,14 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -170,6 +172,7 @@ class S3RetriesTest extends OnBucket {
 
     @Test
     void aProcessThatShutsDownHasTheShortWindow() throws IOException, InterruptedException {
+        Path output = home.resolve("output");
         Process process =
                 new ProcessBuilder(
                                 System.getProperty("java.home") + "/bin/java",
@@ -177,9 +180,14 @@ class S3RetriesTest extends OnBucket {
                                 System.getProperty("java.class.path"),
                                 FailsInAShutdownHook.class.getName())
                         .redirectErrorStream(true)
+                        .redirectOutput(output.toFile())
                         .start();
-        String printed = new String(process.getInputStream().readAllBytes(), UTF_8);
-        process.waitFor();
+        try {
+            process.waitFor();
+        } finally {
+            process.destroyForcibly();
+        }
+        String printed = Files.readString(output);
         assertTrue(printed.contains("gave up after attempt 1 "), printed);
     }
 
@@ -258,7 +266,7 @@ class S3RetriesTest extends OnBucket {
     }
 
     @Test
-    void anInterruptEndsTheBackoff() throws InterruptedException {
+    void anInterruptEndsTheBackoff() throws InterruptedException, ExecutionException {
         Duration day = Duration.ofDays(1);
         ObjectStore store = open(new RetryLimits(day, day, day, FOREVER, FOREVER, FOREVER));
         server.next(1, SLOW_DOWN);
@@ -274,7 +282,7 @@ class S3RetriesTest extends OnBucket {
             caller.join(10);
         }
         caller.interrupt();
-        ended.join();
+        ended.get();
     }
 
     private static boolean isSleeping(Thread thread) {
