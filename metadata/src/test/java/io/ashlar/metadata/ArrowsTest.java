@@ -3,7 +3,9 @@ package io.ashlar.metadata;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
@@ -14,8 +16,18 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 
 /** Enforces the allowed dependencies between packages (CONTRIBUTING.md). */
-@AnalyzeClasses(packages = "io.ashlar.metadata", importOptions = DoNotIncludeTests.class)
+@AnalyzeClasses(
+        packages = "io.ashlar.metadata",
+        importOptions = {DoNotIncludeTests.class, ArrowsTest.WithoutGeneratedCode.class})
 class ArrowsTest {
+
+    /** The protobuf classes are slow to import. The rules still see each dependency on them. */
+    static final class WithoutGeneratedCode implements ImportOption {
+        @Override
+        public boolean includes(Location location) {
+            return !location.contains("/io/ashlar/metadata/proto/");
+        }
+    }
 
     private static final String[] PURE = {
         "..model..", "..api..", "..event..", "..catalog..", "..table.."

@@ -4,13 +4,27 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 /** Enforces the dependency order of packages, above all: ops, dataplane, metadata.api, common. */
-@AnalyzeClasses(packages = "io.ashlar", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(
+        packages = "io.ashlar",
+        importOptions = {
+            ImportOption.DoNotIncludeTests.class,
+            ArrowsTest.WithoutGeneratedCode.class
+        })
 class ArrowsTest {
+
+    /** The protobuf classes are slow to import. The rules still see each dependency on them. */
+    static final class WithoutGeneratedCode implements ImportOption {
+        @Override
+        public boolean includes(Location location) {
+            return !location.contains("/io/ashlar/metadata/proto/");
+        }
+    }
 
     @ArchTest
     static final ArchRule nothingPointsUpToOps =

@@ -60,8 +60,11 @@ public final class OptionsPage {
         return page.page.toString();
     }
 
-    /** Returns the whole command tree, without variable interpolation in its descriptions. */
-    public static CommandLine ashlar() {
+    /**
+     * Returns the commands that these arguments need, or all commands if there are none. Variables
+     * in the descriptions are not interpolated.
+     */
+    public static CommandLine ashlar(String... arguments) {
         PrintWriter nowhere = new PrintWriter(new StringWriter());
         return Ashlar.commandLine(
                         (group, tls) -> {
@@ -69,7 +72,8 @@ public final class OptionsPage {
                         },
                         Map.of(),
                         nowhere,
-                        nowhere)
+                        nowhere,
+                        arguments)
                 .setInterpolateVariables(false);
     }
 

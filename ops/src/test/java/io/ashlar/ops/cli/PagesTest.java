@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -173,7 +174,8 @@ class PagesTest {
                         .flatMap(line -> groups(COMMAND, line).stream())
                         .forEach(words -> {
                             try {
-                                OptionsPage.ashlar().parseArgs(arguments(words));
+                                String[] arguments = arguments(words);
+                                OptionsPage.ashlar(arguments).parseArgs(arguments);
                                 understood.add(words);
                             } catch (CommandLine.ParameterException e) {
                                 wrong.add(ROOT.relativize(page) + ": " + e.getMessage());
@@ -261,11 +263,23 @@ class PagesTest {
 
     /** The repository's files with this suffix, excluding build output. */
     private static List<Path> files(String ending) throws IOException {
-        try (Stream<Path> all = Files.walk(ROOT)) {
-            return all.filter(file -> file.toString().endsWith(ending))
-                    .filter(file ->
-                            !ROOT.relativize(file).toString().matches("(.*/)?(target|\\.git)/.*"))
-                    .toList();
+        return files(ROOT, ending);
+    }
+
+    /** Does not enter build directories, where other tests create and delete files meanwhile. */
+    private static List<Path> files(Path directory, String ending) throws IOException {
+        List<Path> found = new ArrayList<>();
+        try (Stream<Path> entries = Files.list(directory)) {
+            for (Path entry : entries.toList()) {
+                String name = entry.getFileName().toString();
+                if (name.endsWith(ending)) {
+                    found.add(entry);
+                } else if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)
+                        && !name.matches("target|\\.git")) {
+                    found.addAll(files(entry, ending));
+                }
+            }
         }
+        return found;
     }
 }

@@ -163,7 +163,11 @@ final class Pods implements AutoCloseable {
                 new ArrayList<>(
                         List.of(
                                 "env",
-                                "ASHLAR_JAVA_OPTS=-Djdk.net.hosts.file=" + root.resolve("hosts"),
+                                "ASHLAR_JAVA_OPTS=%s -Djdk.net.hosts.file=%s"
+                                        .formatted(
+                                                System.getenv()
+                                                        .getOrDefault("ASHLAR_JAVA_OPTS", ""),
+                                                root.resolve("hosts")),
                                 "bin/ashlar",
                                 "--metadata",
                                 PEERS.stream()
