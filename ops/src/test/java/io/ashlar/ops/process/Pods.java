@@ -155,13 +155,23 @@ final class Pods implements AutoCloseable {
 
     /** Runs an {@code ashlar} command that must succeed, and returns its output. */
     String ashlar(String... words) {
-        return Program.run(LIMIT, command(words).toArray(String[]::new));
+        try {
+            return Program.run(LIMIT, command(words).toArray(String[]::new));
+        } catch (AssertionError e) {
+            throw new AssertionError(e.getMessage() + "\n" + logs(), e);
+        }
     }
 
+    /**
+     * Each process gets its own session, as with {@code ops/local-cluster}. Linux divides CPU time
+     * between sessions (autogroup scheduling), so the daemons of a concurrent test would starve a
+     * cluster that had only one.
+     */
     private List<String> command(String... words) {
         List<String> command =
                 new ArrayList<>(
                         List.of(
+                                "setsid",
                                 "env",
                                 "ASHLAR_JAVA_OPTS=%s -Djdk.net.hosts.file=%s"
                                         .formatted(
