@@ -149,7 +149,9 @@ final class ExtentCoordinator implements Writes.Listener {
         return phase == Phase.TAKING_OVER
                 || !state.required().stream().allMatch(MirrorSession::ready)
                 || !state.row().retiring().isEmpty()
-                || state.row().mirrors().size() != state.policy.mirrors();
+                || state.row().mirrors().size() != state.policy.mirrors()
+                // The reply to a proposal may list a new mirror, but does not say where it is.
+                || !state.row().mirrors().stream().allMatch(this::knows);
     }
 
     /**

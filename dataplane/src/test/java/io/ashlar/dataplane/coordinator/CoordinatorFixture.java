@@ -54,6 +54,9 @@ final class CoordinatorFixture implements CoordinatorPort {
     static final MirrorId A = new MirrorId(1);
     static final MirrorId B = new MirrorId(2);
 
+    /** A third mirror, which only {@link #place} adds. */
+    static final MirrorId C = new MirrorId(3);
+
     private static final long EPOCH = 5;
     private static final long PAGES = 8;
 
@@ -180,6 +183,12 @@ final class CoordinatorFixture implements CoordinatorPort {
                 Optional.empty(),
                 new VolumePolicy(2, 1).withMinCopies(2),
                 FlushedPosition.NONE);
+    }
+
+    /** Both mirrors are in sync, the volume should have three, and no link is up. */
+    static CoordinatorFixture lackingAThirdMirror() {
+        return new CoordinatorFixture(
+                List.of(A, B), 1L << 40, 1L << 40, 9, 9, List.of(), Optional.empty(), 3);
     }
 
     /** Both mirrors are in sync, one is enough, and B is retiring. */
@@ -324,6 +333,12 @@ final class CoordinatorFixture implements CoordinatorPort {
         readRows();
     }
 
+    /** The tables add a mirror; the coordinator sees it with the next row that it gets. */
+    void place(MirrorId mirror) {
+        List<MirrorId> all = Stream.concat(row.mirrors().stream(), Stream.of(mirror)).toList();
+        row = row.withPlan(all, List.of(), row.planVersion() + 1);
+    }
+
     VolumeCoordinator coordinator() {
         return coordinator;
     }
@@ -343,7 +358,7 @@ final class CoordinatorFixture implements CoordinatorPort {
                 new VolumeView(
                         volume.withLease(new Lease(EPOCH, Optional.empty())),
                         List.of(row),
-                        Map.of(A, location(A), B, location(B)),
+                        Map.of(A, location(A), B, location(B), C, location(C)),
                         Map.of(),
                         snapshots));
     }
