@@ -627,6 +627,7 @@ final class ExtentCoordinator implements Writes.Listener {
     private void serve(Command.Activate activate) {
         phase = Phase.ACTIVE;
         writes.begin(takeover.end().seq() + 1);
+        forgetDropped(); // the reply to the activation may list fewer mirrors than the grant
         for (MirrorSession session : state.sessions()) {
             if (!state.member(session) || !session.ready()) {
                 session.reset(state.now());

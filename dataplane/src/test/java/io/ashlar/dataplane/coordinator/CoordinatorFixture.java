@@ -191,6 +191,12 @@ final class CoordinatorFixture implements CoordinatorPort {
                 List.of(A, B), 1L << 40, 1L << 40, 9, 9, List.of(), Optional.empty(), 3);
     }
 
+    /** Only A is in sync, one mirror is enough, and no link is up. */
+    static CoordinatorFixture withASurplusMirror() {
+        return new CoordinatorFixture(
+                List.of(A), 1L << 40, 1L << 40, 9, 8, List.of(), Optional.empty(), 1);
+    }
+
     /** Both mirrors are in sync, one is enough, and B is retiring. */
     static CoordinatorFixture retiringB() {
         CoordinatorFixture stage =

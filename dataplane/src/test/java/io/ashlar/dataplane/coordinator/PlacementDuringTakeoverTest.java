@@ -10,7 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class NewMirrorTest {
+/** Tests a coordinator whose extent gains or loses a mirror during the takeover. */
+final class PlacementDuringTakeoverTest {
 
     /** The reply lists the mirror without its location, which only a poll provides. */
     @Test
@@ -27,5 +28,19 @@ final class NewMirrorTest {
         fixture.readRows();
         assertEquals(3, fixture.coordinator().servers().size());
         assertFalse(fixture.coordinator().unsettled());
+    }
+
+    /** Nothing is polled afterwards, so the server would keep dialling the mirror's server. */
+    @Test
+    void aMirrorThatIsMissingFromTheReplyToTheActivationIsForgotten() {
+        CoordinatorFixture fixture = CoordinatorFixture.withASurplusMirror();
+        fixture.drop(B);
+        assertEquals(2, fixture.coordinator().servers().size());
+
+        fixture.linkReturns(A);
+        fixture.pass(25);
+
+        assertFalse(fixture.coordinator().unsettled());
+        assertEquals(1, fixture.coordinator().servers().size());
     }
 }
