@@ -81,6 +81,8 @@ class RottenPlacesTest {
     @BeforeAll
     static void damageAndReturn() throws Exception {
         cluster = new TestCluster(directory, RottenPlacesTest::setUp);
+        // The tests check which mirrors a repair has moved, so the balancer must move none.
+        assertEquals(new Answer.Done(), cluster.client().submit(new Command.SwitchBalancer(false)));
         for (Damage damage : Damage.values()) {
             cluster.createVolume(volume(damage), (long) PAGES * PAGE);
             write(damage);
@@ -297,6 +299,13 @@ class RottenPlacesTest {
             mode = EnumSource.Mode.EXCLUDE,
             names = {"BOTH_SUPERBLOCKS", "BOTH_TABLES", "BOTH_ROOTS"})
     void anyOtherStaysInService(Damage damage) {
-        assertEquals(before(damage).id(), after(damage).id());
+        DeviceId damaged = before(damage).id();
+        assertEquals(
+                damaged,
+                after(damage).id(),
+                () ->
+                        row(damaged)
+                                + " after "
+                                + cluster.client().ask(new Query.ReadNews(-1000, 1000)));
     }
 }

@@ -21,8 +21,15 @@ class MetadataGroupTest {
         return survey.peers();
     }
 
+    /** Repeats a survey that timed out, as it can on a busy machine. */
     private static List<PeerState.Role> roles(MetadataGroup group) {
-        return peers(group).stream().map(PeerState::role).sorted().toList();
+        List<PeerState.Role> roles = new ArrayList<>();
+        TestGroup.await(() -> {
+            roles.clear();
+            peers(group).stream().map(PeerState::role).sorted().forEach(roles::add);
+            return !roles.contains(PeerState.Role.SILENT);
+        });
+        return roles;
     }
 
     private static String obstacle(PeerState.Role... roles) {
