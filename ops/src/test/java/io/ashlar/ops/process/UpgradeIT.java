@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class UpgradeIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
-    private static final int WRITES = TestForm.choose(100, 300);
+    private static final int WRITES = 300;
 
     private static final List<String> PEERS = List.of("metadata-1", "metadata-2", "metadata-3");
     private static final List<String> SERVERS = List.of("server-1", "server-2", "server-3");
