@@ -27,6 +27,8 @@
     <skipTests>false</skipTests>
     <!-- Tests tagged "long" run separately, with mvn verify -Plong. -->
     <excludedGroups>long</excludedGroups>
+    <!-- Long tests that are also tagged "full" run only with -Dashlar.full=true. -->
+    <test.omitted.tag>full</test.omitted.tag>
     <maven.compiler.release>25</maven.compiler.release>
     <!-- Many test classes mostly wait for unreachable servers, so several run in parallel. -->
     <test.processes>3</test.processes>
@@ -449,7 +451,21 @@
       <id>long</id>
       <properties>
         <groups>long</groups>
-        <excludedGroups/>
+        <excludedGroups>${test.omitted.tag}</excludedGroups>
+      </properties>
+    </profile>
+    <!-- Runs the full forms of the long tests. -->
+    <profile>
+      <id>full</id>
+      <activation>
+        <property>
+          <name>ashlar.full</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <test.omitted.tag>unused</test.omitted.tag>
+        <test.process.flags/>
       </properties>
     </profile>
     <!-- For fast local builds: javac without static analysis. `mvn -Pquick -pl dataplane -am test`. -->

@@ -187,6 +187,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <!-- They spend much of their time waiting, so two run at once. -->
+          <forkCount>2</forkCount>
           <environmentVariables>
             <!-- The launcher must use this build's jars, and not start a nested Maven build. -->
             <ASHLAR_BUILD>never</ASHLAR_BUILD>
@@ -217,18 +219,6 @@
         <!-- The image contains the Debian package. -->
         <ashlar.distribution.skip>false</ashlar.distribution.skip>
         <ashlar.image.skip>false</ashlar.image.skip>
-      </properties>
-    </profile>
-    <profile>
-      <id>full</id>
-      <activation>
-        <property>
-          <name>ashlar.full</name>
-          <value>true</value>
-        </property>
-      </activation>
-      <properties>
-        <test.process.flags/>
       </properties>
     </profile>
     <profile>
@@ -265,16 +255,14 @@
             </executions>
           </plugin>
           <plugin>
-            <!-- Process tests spend much of their time waiting for timeouts, so two run at once.
-                 Those tagged "exclusive" need an otherwise idle machine, and run afterwards. -->
+            <!-- Tests tagged "exclusive" need an otherwise idle machine, and run after the others. -->
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>
             <executions>
               <execution>
                 <id>default</id>
                 <configuration>
-                  <forkCount>2</forkCount>
-                  <excludedGroups>exclusive</excludedGroups>
+                  <excludedGroups>exclusive,${test.omitted.tag}</excludedGroups>
                   <environmentVariables>
                     <ASHLAR_JAVA_OPTS>${test.process.flags}</ASHLAR_JAVA_OPTS>
                   </environmentVariables>
@@ -286,6 +274,7 @@
                   <goal>integration-test</goal>
                 </goals>
                 <configuration>
+                  <forkCount>1</forkCount>
                   <groups>exclusive</groups>
                 </configuration>
               </execution>

@@ -23,7 +23,7 @@ class AllKilledIT {
         Program.require("nbdcopy", "libnbd-bin");
         String image = Ext4Image.make(scratch, 40, 64).toString();
         String copy = scratch.resolve("copy").toString();
-        try (LocalCluster cluster = LocalCluster.start("all-killed", 3)) {
+        try (LocalCluster cluster = LocalCluster.start("all-killed", LocalCluster.THREE_PEERS)) {
             cluster.ashlar("volume", "create", "files", "--size", "64MiB");
             Program.run(LIMIT, "nbdcopy", "--flush", image, cluster.uri("server-1", "files"));
             List<String> servers = List.of("server-3", "server-2", "server-1");

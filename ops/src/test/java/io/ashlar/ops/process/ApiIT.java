@@ -51,8 +51,8 @@ class ApiIT {
     private static final int QUOTA = 200;
 
     private static final LocalCluster CLUSTER =
-            LocalCluster.startWith(
-                    "ApiIT", List.of("--nvme", "--device-bytes", Long.toString(256L << 20)));
+            LocalCluster.start(
+                    "ApiIT", LocalCluster.THREE_PEERS, "--nvme", "--device-bytes=" + (256 << 20));
 
     @AfterAll
     static void stop() {

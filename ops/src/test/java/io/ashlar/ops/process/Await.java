@@ -10,7 +10,8 @@ import java.util.function.Supplier;
 /** Polls for a condition that depends on another process. */
 final class Await {
 
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(50);
+    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(50);
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
 
     private Await() {}
 
@@ -21,6 +22,7 @@ final class Await {
     static <T> T until(String what, Duration limit, Supplier<T> look, Predicate<T> condition) {
         long deadline = System.nanoTime() + limit.toNanos();
         while (true) {
+            long began = System.nanoTime();
             T seen = look.get();
             if (condition.test(seen)) {
                 return seen;
@@ -28,7 +30,12 @@ final class Await {
             if (System.nanoTime() > deadline) {
                 return fail("not within " + limit.toSeconds() + " s: " + what + "; seen: " + seen);
             }
-            LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
+            // A slow poll, such as a command, must leave CPU time for the other processes.
+            LockSupport.parkNanos(
+                    Math.clamp(
+                            System.nanoTime() - began,
+                            SHORTEST_PAUSE.toNanos(),
+                            LONGEST_PAUSE.toNanos()));
         }
     }
 }

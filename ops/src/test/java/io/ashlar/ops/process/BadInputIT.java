@@ -3,6 +3,7 @@ package io.ashlar.ops.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.ops.report.VolumeReport;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,12 +28,14 @@ class BadInputIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static LocalCluster cluster;
+    private static JsonNode started;
 
     @BeforeAll
     static void startCluster() {
         Program.require("nbdinfo", "libnbd-bin");
         Program.require("qemu-io", "qemu-utils");
-        cluster = LocalCluster.start("bad-input", 3);
+        cluster = LocalCluster.start("bad-input");
+        started = cluster.env().get("pids");
         cluster.ashlar("volume", "create", "good", "--size", "16MiB");
     }
 
@@ -41,10 +44,10 @@ class BadInputIT {
         cluster.close();
     }
 
-    /** Checks that all six processes still run and that a valid client is served. */
+    /** Checks that all processes still run and that a valid client is served. */
     @AfterEach
     void everythingServes() {
-        assertEquals(6, cluster.env().get("pids").size());
+        assertEquals(started, cluster.env().get("pids"));
         String info = Program.run(LIMIT, "nbdinfo", "--size", cluster.uri("server-1", "good"));
         assertEquals(16L << 20, Long.parseLong(info.strip()));
     }
@@ -121,7 +124,7 @@ class BadInputIT {
     @Test
     void refusesADeviceOfAnotherCluster(@TempDir Path scratch) {
         String foreign = scratch.resolve("home").toString();
-        try (LocalCluster other = LocalCluster.start("bad-input-other", 1)) {
+        try (LocalCluster other = LocalCluster.start("bad-input-other", "--servers=1")) {
             String[] daemon = {
                 "server",
                 "--name",
@@ -174,7 +177,8 @@ class BadInputIT {
 
     @Test
     void aFullDeviceRefusesWritesAndKeepsWhatItHas() {
-        try (LocalCluster small = LocalCluster.start("full-device", 1, 256L << 20)) {
+        try (LocalCluster small =
+                LocalCluster.start("full-device", "--servers=1", "--device-bytes=" + (256 << 20))) {
             small.ashlar("volume", "create", "big", "--size", "1GiB", "--mirrors", "1");
             String uri = small.uri("server-1", "big");
             Program.run(LIMIT, "qemu-io", "-f", "raw", "-c", "write -P 7 0 1M", "-c", "flush", uri);

@@ -800,7 +800,7 @@ class CsiRulesIT {
         Volume.Range small = new Volume.Range(16 * MIB, 0);
         CreateVolume plain = create("plain", small, TWO, ALONE);
         CreateVolume secret = create("secret", small, Map.of("encrypted", "true"), ALONE);
-        List.of("metadata-1", "metadata-2", "metadata-3").forEach(cluster::kill);
+        cluster.killPeers();
         try (CsiDriver driver =
                 CsiDriver.start(cluster, scratch, "node-a", "--master-key", key.toString())) {
             assertTrue(

@@ -77,7 +77,7 @@ class DatabaseIT {
         // The postgres user needs access to the directory, and a socket path must be short.
         Path home = Files.createTempDirectory("ashlar-database-");
         Program.run(LIMIT, "chmod", "755", home.toString());
-        try (LocalCluster cluster = LocalCluster.start("database", SERVERS)) {
+        try (LocalCluster cluster = LocalCluster.start("database", "--servers=" + SERVERS)) {
             cluster.ashlar("volume", "create", "tables", "--size", "1GiB");
             cluster.ashlar("volume", "create", "log", "--size", "512MiB");
             Path base = home.resolve("live");

@@ -25,15 +25,14 @@ class DeviceExportIT {
         Program.require("qemu-img", "qemu-utils");
         Program.require("nbdcopy", "libnbd-bin");
         String image = Ext4Image.make(scratch, 40, 64).toString();
-        try (LocalCluster cluster = LocalCluster.start("device-export", 2)) {
+        try (LocalCluster cluster = LocalCluster.start("device-export", "--servers=2")) {
             cluster.ashlar("volume", "create", "files", "--size", "64MiB", "--mirrors", "2");
             Program.run(LIMIT, "nbdcopy", "--flush", image, cluster.uri("server-1", "files"));
             String device = cluster.device("server-1").toString();
             String refusal = cluster.ashlarFails("device", "verify", device);
             assertTrue(refusal.contains("open in another process"), refusal);
-            List<String> processes =
-                    List.of("server-1", "server-2", "metadata-1", "metadata-2", "metadata-3");
-            processes.forEach(cluster::kill);
+            List.of("server-1", "server-2").forEach(cluster::kill);
+            cluster.killPeers();
 
             for (String server : List.of("server-1", "server-2")) {
                 device = cluster.device(server).toString();

@@ -253,11 +253,10 @@ class EncryptionIT {
 
     private LocalCluster start() {
         // A lease that followed its client would change the epochs that a test compares.
-        return LocalCluster.startWith(
+        return LocalCluster.start(
                 "encryption",
-                List.of(
-                        "--server-option=--master-key",
-                        "--server-option=" + keys,
-                        "--server-option=--lease-follow-delay=0"));
+                "--server-option=--master-key",
+                "--server-option=" + keys,
+                "--server-option=--lease-follow-delay=0");
     }
 }

@@ -35,19 +35,19 @@ class FaultsIT {
     /** Plain kills and handovers are left to the other process tests. */
     private static final List<String> FULL_FORM =
             List.of(
-                    "mirror-frozen",
                     "mirror-unheard",
                     "coordinator-cut",
-                    "metadata-leader-frozen",
                     "corrupted-block",
                     "resent-forwarder-frozen",
+                    "mirror-frozen",
+                    "metadata-leader-frozen",
                     "disk-full",
                     "mirror-drained",
                     "server-lost");
 
-    /** The last three scenarios take longer than the others together. */
+    /** Other tests also freeze a server and lose the leader. The last three scenarios are slow. */
     private static final List<String> SCENARIOS =
-            TestForm.choose(FULL_FORM.subList(0, 6), FULL_FORM);
+            TestForm.choose(FULL_FORM.subList(0, 4), FULL_FORM);
 
     @TestFactory
     Stream<DynamicTest> losesNothing() throws IOException {

@@ -2,6 +2,7 @@ package io.ashlar.ops.process;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,6 +17,10 @@ class GuestIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(20);
 
+    /** The short form has the scenarios with a virtual machine. */
+    private static final List<String> SCENARIOS =
+            TestForm.choose(List.of("qemu-disk", "kernel-driver"), List.of("all"));
+
     @Test
     void clientsStayAttachedWhileServersDie() {
         Program.require("qemu-system-x86_64", "qemu-system-x86");
@@ -28,8 +33,10 @@ class GuestIT {
                 Path.of("target", "guest", "fetched"),
                 "the guest's kernel: run ops/guest-test --fetch");
         String script = Path.of("guest-test").toAbsolutePath().toString();
-        try (Program test =
-                Program.start(List.of(script, "--quick", "--out", "target/guest-test"))) {
+        List<String> command =
+                new ArrayList<>(List.of(script, "--quick", "--out", "target/guest-test"));
+        command.addAll(SCENARIOS);
+        try (Program test = Program.start(command)) {
             System.out.println(test.succeed(LIMIT));
         }
     }

@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -40,6 +41,12 @@ import java.util.stream.Stream;
  * Closing it deletes the data, releases the ports and keeps the logs.
  */
 final class LocalCluster implements AutoCloseable {
+
+    /** The option for a test that depends on the replication of metadata. */
+    static final String THREE_PEERS = "--peers=3";
+
+    /** The short forms save the CPU time of two more JVMs and their heartbeats. */
+    private static final String DEFAULT_PEERS = TestForm.choose("--peers=1", THREE_PEERS);
 
     private static final long DEVICE_BYTES = 4L << 30;
     private static final Duration COMMAND_LIMIT = Duration.ofSeconds(90);
@@ -66,37 +73,25 @@ final class LocalCluster implements AutoCloseable {
         this.builtIn = builtIn;
     }
 
-    /** Starts three metadata peers and the given number of servers in an empty directory. */
-    static LocalCluster start(String name, int servers) {
-        return start(name, servers, DEVICE_BYTES);
-    }
-
-    /** Starts a cluster whose devices have the given size. */
-    static LocalCluster start(String name, int servers, long deviceBytes) {
-        return startWith(
-                name, List.of("--servers", servers + "", "--device-bytes", deviceBytes + ""));
-    }
-
     /**
-     * Starts a cluster with options for {@code local-cluster}; the default is three metadata peers
-     * and three servers.
+     * Starts a cluster in an empty directory, with options for {@code local-cluster}. By default it
+     * has three servers, and one metadata peer in the short form or three in the full form.
      */
-    static LocalCluster startWith(String name, List<String> options) {
-        return start(OPS, name, options);
+    static LocalCluster start(String name, String... options) {
+        return start(OPS, name, Stream.concat(Stream.of(DEFAULT_PEERS), Stream.of(options)));
     }
 
-    /** Starts a cluster with the daemons of another build, given its {@code ops} directory. */
+    /** Starts three peers and three servers of another build, given its {@code ops} directory. */
     static LocalCluster startReleased(Path ops, String name, String... options) {
-        List<String> words = new ArrayList<>(List.of("--device-bytes", DEVICE_BYTES + ""));
-        words.addAll(List.of(options));
-        return start(ops.toString(), name, words);
+        return start(ops.toString(), name, Stream.of(options));
     }
 
-    private static LocalCluster start(String ops, String name, List<String> options) {
+    private static LocalCluster start(String ops, String name, Stream<String> options) {
         Path directory = Path.of("target", "clusters", name).toAbsolutePath();
         deleteAll(directory);
-        List<String> words = new ArrayList<>(List.of("start"));
-        words.addAll(options);
+        // If an option is given twice, the last value applies.
+        Stream<String> words =
+                Stream.concat(Stream.of("start", "--device-bytes=" + DEVICE_BYTES), options);
         controlWith(ops, directory, words.toArray(String[]::new));
         return new LocalCluster(directory, ops);
     }
@@ -118,6 +113,15 @@ final class LocalCluster implements AutoCloseable {
 
     void kill(String process) {
         control(directory, "kill", process);
+    }
+
+    /** Kills the whole metadata group. */
+    void killPeers() {
+        layout.get("pids")
+                .propertyStream()
+                .map(Map.Entry::getKey)
+                .filter(process -> process.startsWith("metadata-"))
+                .forEach(this::kill);
     }
 
     /** Freezes a process with SIGSTOP. Its connections and files stay open. */

@@ -16,7 +16,8 @@ class MetadataDiskLossIT {
 
     @Test
     void emptyPeersComeBackUntilOnlyTheyAreLeft() {
-        try (LocalCluster cluster = LocalCluster.start("metadata-disks", 2)) {
+        try (LocalCluster cluster =
+                LocalCluster.start("metadata-disks", LocalCluster.THREE_PEERS, "--servers=2")) {
             create(cluster, "first");
             cluster.kill("metadata-2");
             bringBackEmpty(cluster, "metadata-2");

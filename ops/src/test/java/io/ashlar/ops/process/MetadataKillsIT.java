@@ -38,7 +38,7 @@ class MetadataKillsIT {
     @Test
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void nothingIsLostOrDoubled() {
-        try (LocalCluster cluster = LocalCluster.start("metadata-kills", 3);
+        try (LocalCluster cluster = LocalCluster.start("metadata-kills", LocalCluster.THREE_PEERS);
                 MetadataClient metadata =
                         RaftMetadataClient.connect(cluster.env().get("metadata").asText())) {
             List<HostPort> servers = new ArrayList<>();

@@ -7,12 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.ops.report.VolumeReport;
 import java.time.Duration;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Kills metadata peers while a client writes. The writes must be unaffected (P9). */
-@ExtendWith(OnSharedCluster.class)
 @Tag("long")
 class MetadataLeaderLossIT {
 
@@ -23,8 +22,12 @@ class MetadataLeaderLossIT {
     /** Well below the time without a quorum, but above the stalls that a busy machine causes. */
     private static final double LONGEST_STALL_SECONDS = 4;
 
+    @AutoClose
+    private final LocalCluster cluster =
+            LocalCluster.start("metadata-leader-loss", LocalCluster.THREE_PEERS);
+
     @Test
-    void writesGoOnThroughTheLossOfTheLeaderAndOfTheQuorum(LocalCluster cluster) {
+    void writesGoOnThroughTheLossOfTheLeaderAndOfTheQuorum() {
         Writer.require();
 
         cluster.ashlar("volume", "create", "log", "--size", "64MiB");

@@ -43,7 +43,8 @@ class MetadataRebuildIT {
     @Test
     void everyVolumeComesBackWithItsData() {
         Program.require("qemu-io", "qemu-utils");
-        try (LocalCluster cluster = LocalCluster.start("metadata-rebuild", 3)) {
+        try (LocalCluster cluster =
+                LocalCluster.start("metadata-rebuild", LocalCluster.THREE_PEERS)) {
             for (int i = 0; i < VOLUMES.size(); i++) {
                 String name = VOLUMES.get(i);
                 cluster.ashlar(

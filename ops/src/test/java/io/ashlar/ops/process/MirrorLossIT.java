@@ -9,12 +9,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills each server in turn while a file system image is copied in and compared (P1, P7). */
-@ExtendWith(OnSharedCluster.class)
 class MirrorLossIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -23,8 +22,12 @@ class MirrorLossIT {
     private static final int IMAGE_MIB = 256;
     private static final int CHANGED_MIB = 8;
 
+    @AutoClose
+    private final LocalCluster cluster =
+            LocalCluster.start("mirror-loss", LocalCluster.THREE_PEERS);
+
     @Test
-    void aCopyOutlivesEveryServerInTurn(LocalCluster cluster, @TempDir Path scratch) {
+    void aCopyOutlivesEveryServerInTurn(@TempDir Path scratch) {
         Program.require("mkfs.ext4", "e2fsprogs");
         Program.require("qemu-img", "qemu-utils");
         Program.require("nbdcopy", "libnbd-bin");
@@ -33,24 +36,24 @@ class MirrorLossIT {
         cluster.ashlar("volume", "create", "files", "--size", IMAGE_MIB + "MiB");
 
         // 1. A mirror's server dies while the image is copied in through server-1.
-        copyInAndKill(cluster, image, "server-2");
-        assertIdentical(cluster, image, "server-1");
+        copyInAndKill(image, "server-2");
+        assertIdentical(image, "server-1");
         assertTrue(missing(cluster.volume("files")).contains("server-2"));
 
         // 2. The server returns and resyncs, until the metadata shows its mirror in sync.
         cluster.restart("server-2");
         cluster.awaitInSync("files", LIMIT);
-        long missedMost = bytesCopied(cluster, 0, 1);
+        long missedMost = bytesCopied(0, 1);
         assertTrue(missedMost <= IMAGE_MIB * MIB, () -> missedMost + " bytes copied");
 
         // 3. After missing a small change, it resyncs about that much, not the whole volume.
         cluster.kill("server-2");
-        long earlier = bytesCopied(cluster, 0, 0);
+        long earlier = bytesCopied(0, 0);
         change(image);
         change(cluster.uri("server-1", "files"));
         cluster.restart("server-2");
         cluster.awaitInSync("files", LIMIT);
-        long missedLittle = bytesCopied(cluster, earlier, CHANGED_MIB * MIB);
+        long missedLittle = bytesCopied(earlier, CHANGED_MIB * MIB);
         System.out.println(
                 "resync: %d bytes copied after the image, %d after a change of %d MiB"
                         .formatted(missedMost, missedLittle, CHANGED_MIB));
@@ -59,17 +62,17 @@ class MirrorLossIT {
         JsonNode shown = LocalCluster.json(cluster.ashlar("volume", "show", "files", "-o", "json"));
         shown.get("mirrors").forEach(m -> assertTrue(m.get("inSync").asBoolean()));
 
-        awaitDevicesThatTellTheirUse(cluster);
+        awaitDevicesThatTellTheirUse();
 
         // 4. The other two servers die in turn. The resynced mirror must have all the data.
         cluster.kill("server-3");
-        assertIdentical(cluster, image, "server-1");
+        assertIdentical(image, "server-1");
         cluster.kill("server-1");
-        assertIdentical(cluster, image, "server-2");
+        assertIdentical(image, "server-2");
     }
 
     /** Waits until every device reports at least the size of the image's files as used. */
-    private static void awaitDevicesThatTellTheirUse(LocalCluster cluster) {
+    private void awaitDevicesThatTellTheirUse() {
         Await.until(
                 "all devices tell how full they are",
                 LIMIT,
@@ -82,7 +85,7 @@ class MirrorLossIT {
                                                 && device.get("free").asLong() > 0));
     }
 
-    private static void copyInAndKill(LocalCluster cluster, String image, String victim) {
+    private void copyInAndKill(String image, String victim) {
         String uri = cluster.uri("server-1", "files");
         try (Program copy = Program.start(List.of("nbdcopy", "--flush", image, uri))) {
             cluster.await("the copy has begun", "files", LIMIT, v -> v.coordinator().isPresent());
@@ -100,7 +103,7 @@ class MirrorLossIT {
         Program.run(LIMIT, "qemu-io", "-f", "raw", "-c", write, "-c", "flush", imageOrUri);
     }
 
-    private static void assertIdentical(LocalCluster cluster, String image, String server) {
+    private void assertIdentical(String image, String server) {
         String verdict =
                 Program.run(
                         LIMIT,
@@ -126,7 +129,7 @@ class MirrorLossIT {
      * Waits until the logs report at least {@code least} bytes resynced to server-2 beyond the
      * {@code earlier} ones, and returns that number. Any server may coordinate a resync.
      */
-    private static long bytesCopied(LocalCluster cluster, long earlier, long least) {
+    private long bytesCopied(long earlier, long least) {
         long mirror =
                 cluster.volume("files").mirrors().stream()
                         .filter(one -> one.server().equals("server-2"))

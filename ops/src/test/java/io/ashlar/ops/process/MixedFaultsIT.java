@@ -29,6 +29,7 @@ class MixedFaultsIT {
     }
 
     @Test
+    @Tag("full")
     void returnsNoWrongByteWhileMirrorsMoveAndServersReboot() {
         run(
                 "mixed-moves",

@@ -7,8 +7,8 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Provides one cluster of six processes to the tests of a class. It starts for the first test and
- * stops after the last. Each test gets it with all processes running and no volumes.
+ * Provides one default cluster to the tests of a class. It starts for the first test and stops
+ * after the last. Each test gets it with all processes running and no volumes.
  */
 final class OnSharedCluster implements ParameterResolver, AfterEachCallback {
 
@@ -24,7 +24,7 @@ final class OnSharedCluster implements ParameterResolver, AfterEachCallback {
         return testClass
                 .getStore(OURS)
                 .getOrComputeIfAbsent(
-                        LocalCluster.class, _ -> LocalCluster.start(name, 3), LocalCluster.class);
+                        LocalCluster.class, _ -> LocalCluster.start(name), LocalCluster.class);
     }
 
     @Override

@@ -25,7 +25,7 @@ class PackageIT {
 
     private static final int MACHINES = 3;
 
-    /** The number of machines on which the package is reinstalled or upgraded. */
+    /** The number of machines on which the package is removed and installed again. */
     private static final int REPLACED = TestForm.choose(1, MACHINES);
 
     private static final int COMMANDS = 3;
@@ -55,6 +55,8 @@ class PackageIT {
                     removeAndInstall(machines, machine);
                     writer.awaitMore(WRITES, LIMIT);
                 }
+                restartsTheDaemonsAtAnUpgrade(machines);
+                writer.awaitMore(WRITES, LIMIT);
                 check("removed and installed again", writer);
             }
             obeysThePolicyAtAnUpgrade(machines);
@@ -77,6 +79,17 @@ class PackageIT {
                         "-cpu",
                         arm ? "cortex-a53" : "Nehalem");
         assertTrue(printed.contains("ashlar " + Version.CURRENT), printed);
+    }
+
+    /** Installing the same version again runs the package's scripts as an upgrade does. */
+    private static void restartsTheDaemonsAtAnUpgrade(Machines machines) {
+        String started =
+                "systemctl show --value --property InvocationID ashlar-metadata ashlar-server";
+        String before = machines.run(2, started);
+        machines.run(2, "dpkg --install ashlar_*.deb");
+        awaitRedundancy(machines, 2);
+        String after = machines.run(2, started);
+        assertEquals(2, after.lines().filter(id -> !before.contains(id)).count(), after);
     }
 
     private static void obeysThePolicyAtAnUpgrade(Machines machines) {
@@ -181,6 +194,7 @@ class PackageIT {
     }
 
     @Test
+    @Tag("full")
     void machinesAreUpgradedUnderClients() {
         Path current = DebianPackage.current();
         Path earlier = DebianPackage.earlier();
@@ -189,7 +203,7 @@ class PackageIT {
             try (Writer writer = writer(machines)) {
                 String version = "dpkg-query --show --showformat '${Version}' ashlar";
                 String before = machines.run(1, version);
-                for (int machine = 1; machine <= REPLACED; machine++) {
+                for (int machine = 1; machine <= MACHINES; machine++) {
                     machines.bring(machine, current);
                     machines.run(machine, "apt install ./ashlar_*.deb");
                     machines.run(

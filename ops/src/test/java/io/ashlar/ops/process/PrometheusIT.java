@@ -53,15 +53,13 @@ class PrometheusIT {
         Writer.require();
         Program.run(LIMIT, "promtool", "test", "rules", "metrics/alerts.test.yaml");
         try (LocalCluster cluster =
-                        LocalCluster.startWith(
+                        LocalCluster.start(
                                 "prometheus",
-                                List.of(
-                                        "--metrics",
-                                        "--nvme",
-                                        "--runners",
-                                        "1",
-                                        "--device-bytes",
-                                        96 * MIB + ""));
+                                LocalCluster.THREE_PEERS,
+                                "--metrics",
+                                "--nvme",
+                                "--runners=1",
+                                "--device-bytes=" + 96 * MIB);
                 Prometheus prometheus = Prometheus.start(scratch, cluster.env().get("metrics"))) {
             cluster.ashlar("volume", "create", "db", "--size", "16MiB");
             String store = scratch.resolve("store").toString();

@@ -39,14 +39,7 @@ class RollingRebootIT {
     void noClientSeesAnErrorAndNoMirrorIsCopiedInFull() {
         Writer.require();
         try (LocalCluster cluster =
-                LocalCluster.startWith(
-                        "rolling-reboot",
-                        List.of(
-                                "--servers",
-                                "4",
-                                "--metrics",
-                                "--device-bytes",
-                                (4L << 30) + ""))) {
+                LocalCluster.start("rolling-reboot", "--servers=4", "--metrics")) {
             cluster.ashlar("settings", "--repair-after", "1");
             cluster.ashlar("volume", "create", "db", "--size", DATA_BYTES + "");
             Program.run(
@@ -63,7 +56,8 @@ class RollingRebootIT {
                     "h.flush()");
             List<Long> mirrors = mirrorIds(cluster);
             long copied = 0;
-            List<String> arguments = new ArrayList<>(List.of("--blocks", HOT_BLOCKS + ""));
+            List<String> arguments =
+                    new ArrayList<>(List.of(Writer.paced(), "--blocks", HOT_BLOCKS + ""));
             SERVERS.forEach(server -> arguments.add(cluster.uri(server, "db")));
             try (Writer writer = Writer.start(arguments.toArray(String[]::new))) {
                 writer.awaitMore(WRITES, LIMIT);

@@ -2,7 +2,8 @@ package io.ashlar.ops.process;
 
 /**
  * Chooses between the short form of a long test, which CI runs, and its full form, which {@code
- * -Dashlar.full=true} selects. The forms differ in rounds or cases, never in assertions.
+ * -Dashlar.full=true} selects. The forms differ in rounds or cases, never in assertions. A test
+ * method with the tag {@code full} belongs to the full form only.
  */
 public final class TestForm {
 

@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,13 +31,16 @@ class TlsIT {
         Path rules =
                 Files.writeString(scratch.resolve("rules"), "owner  own-*  rw\nreader own-* ro\n");
         try (LocalCluster cluster =
-                LocalCluster.startWith(
+                LocalCluster.start(
                         "tls",
-                        List.of(
-                                "--tls",
-                                certificates.daemons().toString(),
-                                "--server-option=--nbd-access",
-                                "--server-option=" + rules))) {
+                        LocalCluster.THREE_PEERS,
+                        "--tls=" + certificates.daemons(),
+                        "--server-option=--nbd-access",
+                        "--server-option=" + rules)) {
+            cluster.env()
+                    .get("pids")
+                    .fieldNames()
+                    .forEachRemaining(process -> assertQuiet(cluster.log(process)));
             String tls = certificates.daemons().toString();
             cluster.ashlar("--tls", tls, "volume", "create", "own-1", "--size", "8MiB");
             cluster.ashlar("--tls", tls, "volume", "create", "other", "--size", "8MiB");
@@ -83,11 +85,7 @@ class TlsIT {
     void aServerWhoseCertificateLacksItsAddressIsNamedAndGetsNoMirrors() {
         Program.require("openssl", "openssl");
         String tls = Certificates.make(scratch).daemons().toString();
-        try (LocalCluster cluster = LocalCluster.startWith("tls-address", List.of("--tls", tls))) {
-            cluster.env()
-                    .get("pids")
-                    .fieldNames()
-                    .forEachRemaining(process -> assertQuiet(cluster.log(process)));
+        try (LocalCluster cluster = LocalCluster.start("tls-address", "--tls=" + tls)) {
             // The ports that a fourth server of this cluster would have.
             int nbd = cluster.nbd("server-3").port() + 1;
             try (Program _ =
