@@ -68,6 +68,12 @@ public final class CopyBudget {
         return true;
     }
 
+    /** Returns the tokens of a copy that was not made. */
+    void refund(long bytes, long now) {
+        tokens += bytes;
+        refill(now);
+    }
+
     /** Counts a resync that has started. */
     public void begins() {
         resyncs++;

@@ -55,6 +55,10 @@ final class Resync {
             return BlockSet.indexes(mask).length;
         }
 
+        long bytes() {
+            return (long) Blocks.SIZE * blocks();
+        }
+
         /** Returns this part, limited to the given number of blocks. */
         Part first(int blocks) {
             return new Part(source, BlockSet.firstOf(mask, blocks));
@@ -295,6 +299,8 @@ final class Resync {
         } else {
             state.droppedCuts.addAll(dropped);
             outdated = true;
+            // At a low rate, frequent deletions would otherwise use up the whole budget.
+            budget.refund(fetch.part().bytes(), state.now());
             fetching.remove(id);
             unlock(fetch.page());
         }
@@ -357,7 +363,7 @@ final class Resync {
             if (part.isEmpty()) {
                 continue; // locked by another resync, or unreadable for now
             }
-            if (!budget.take((long) Blocks.SIZE * part.get().blocks(), now)) {
+            if (!budget.take(part.get().bytes(), now)) {
                 return;
             }
             throttle.begins(now);

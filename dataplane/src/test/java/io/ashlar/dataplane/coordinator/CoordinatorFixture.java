@@ -75,6 +75,7 @@ final class CoordinatorFixture implements CoordinatorPort {
     private final Map<MirrorId, ArrayDeque<MirrorRequest>> sent = new HashMap<>();
     private final ArrayDeque<Runnable> answers = new ArrayDeque<>();
     private final Liveness liveness = new Liveness();
+    private final CopyBudget budget = new CopyBudget(1 << 30, 0);
 
     /** The mirrors whose servers send heartbeats. */
     private final Set<MirrorId> audible = new HashSet<>();
@@ -274,7 +275,7 @@ final class CoordinatorFixture implements CoordinatorPort {
                         view,
                         serverOf(A),
                         Timing.DEFAULT,
-                        new CopyBudget(1 << 30, now),
+                        budget,
                         this,
                         origin);
         List.of(A, B).forEach(mirror -> liveness.connectFailed(serverOf(mirror), now));
@@ -651,6 +652,10 @@ final class CoordinatorFixture implements CoordinatorPort {
                         coordinator.changed(
                                 change, new Answer.MemberResult(true, EPOCH, List.of(row)));
         withheldByMetadata.orElse(answers).add(answer);
+    }
+
+    void limitCopyRate(long bytesPerSecond) {
+        budget.rate(bytesPerSecond, now);
     }
 
     /** The metadata group answers no proposal from now on. */

@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.coordinator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,16 @@ final class CopyBudgetTest {
             copied += 4096;
         }
         assertTrue(copied <= (1 << 20) + 8192, "copied " + copied);
+    }
+
+    @Test
+    void aRefundIsNotFollowedByABurst() {
+        CopyBudget budget = new CopyBudget(10 << 20, 0);
+        assertTrue(budget.take(7 << 20, 0));
+        budget.refund(7 << 20, 100 * SECOND);
+
+        assertTrue(budget.take(1 << 20, 100 * SECOND));
+        assertFalse(budget.any(100 * SECOND));
     }
 
     /** A volume of 64 TiB has 4096 extents, and each may have to be copied. */

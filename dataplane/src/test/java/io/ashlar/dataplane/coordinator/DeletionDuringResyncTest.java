@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.BlockSet;
+import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.dataplane.journal.Cut;
@@ -99,5 +100,21 @@ final class DeletionDuringResyncTest {
 
         stage.pass(50);
         assertEquals(List.of(TUESDAY), start(), "also if a member still lists it");
+    }
+
+    /** Otherwise a resync would copy nothing while snapshots are deleted more often than pages. */
+    @Test
+    void aDiscardedPageDoesNotCountAgainstTheCopyRate() {
+        stage.limitCopyRate(Blocks.SIZE);
+        start();
+        listCuts(stage.taken(A), TUESDAY);
+
+        stage.pass(50);
+        start();
+
+        List<MirrorRequest> fetch = stage.taken(A);
+        listCuts(fetch, TUESDAY);
+        readPage(fetch);
+        assertEquals(PAGE, only(stage.taken(B), MirrorRequest.CopyPage.class).image());
     }
 }

@@ -2,6 +2,7 @@ package io.ashlar.dataplane.simulation;
 
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.coordinator.SharedHistory;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.metadata.api.Command;
@@ -45,6 +46,9 @@ final class OverrideScenario {
 
     /** Since when the operator has seen each member that is from an image, on a running server. */
     private final Map<ModelMirror, Long> imagesSeenAt = new HashMap<>();
+
+    /** The lease epoch of each volume after its latest override. */
+    private final Map<VolumeId, Long> overriddenAt = new HashMap<>();
 
     private Stage stage = Stage.AWAITED;
 
@@ -164,7 +168,8 @@ final class OverrideScenario {
         }
         boolean hopeless =
                 !forEver && world.rows().stream().anyMatch(r -> waits(r) && left(r).isEmpty());
-        if (!hopeless && (world.rows().stream().anyMatch(this::needsOperator) || oldLives())) {
+        if (!hopeless
+                && (world.rows().stream().anyMatch(this::needsOperator) || oldCoordinatorRuns())) {
             eventQueue.after(rng.between(Nanos.millis(100), Nanos.millis(500)), this::operate);
             return;
         }
@@ -191,10 +196,13 @@ final class OverrideScenario {
     }
 
     /**
-     * Whether an old coordinator still runs. The operator must keep the lost mirrors away from it.
+     * Whether a coordinator from before an override of its volume still runs. The operator must
+     * keep the lost mirrors away from it. Other coordinators without a lease do not count, because
+     * they may serve until the lost servers return (H32).
      */
-    private boolean oldLives() {
-        return world.coordinatorEpochs().stream().anyMatch(t -> !world.current(t));
+    private boolean oldCoordinatorRuns() {
+        return world.coordinatorEpochs().stream()
+                .anyMatch(old -> old.epoch() < overriddenAt.getOrDefault(old.volume().id(), 0L));
     }
 
     private boolean isLost(MirrorId mirror) {
@@ -249,10 +257,11 @@ final class OverrideScenario {
         if (!left.isEmpty()) {
             List<MirrorId> others = branched && !branches.isEmpty() ? branches : left;
             MirrorId chosen = rng.pick(members.isEmpty() ? others : members);
-            world.metadata()
-                    .override(
-                            new Command.OverrideInSync(
-                                    row.id(), row.setVersion(), chosen, "op", "lost", 1));
+            var command =
+                    new Command.OverrideInSync(row.id(), row.setVersion(), chosen, "op", "lost", 1);
+            if (world.metadata().override(command)) {
+                overriddenAt.put(row.volume(), world.leaseEpoch(row.volume()));
+            }
         }
     }
 }

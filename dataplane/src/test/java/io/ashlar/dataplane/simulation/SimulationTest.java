@@ -67,6 +67,20 @@ final class SimulationTest {
         assertTrue(outcome.clean(), outcome::report);
     }
 
+    /** A delayed request gives a lease to a lost server. No override affects that volume. */
+    @Test
+    void lostServersReturnWhileACoordinatorServesWithoutItsLease() {
+        Simulation.Outcome outcome = Simulation.run(9_145_312, BugInjector.NONE);
+        assertTrue(outcome.clean(), outcome::report);
+    }
+
+    /** The copy rate allows one page per second, and snapshots are deleted almost as often. */
+    @Test
+    void aSlowResyncEndsWhileSnapshotsAreDeleted() {
+        Simulation.Outcome outcome = Simulation.run(9_195_994, BugInjector.NONE);
+        assertTrue(outcome.clean(), outcome::report);
+    }
+
     @Test
     void runsASeedTheSameWayEveryTime() {
         Simulation.Outcome once = Simulation.run(7, BugInjector.NONE);
