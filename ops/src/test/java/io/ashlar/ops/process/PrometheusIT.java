@@ -29,22 +29,29 @@ class PrometheusIT {
     /** Matches a metric name in the page. Names of files and alerts contain other characters. */
     private static final Pattern METRIC = Pattern.compile("`([a-z]+(?:_[a-z]+)+)`");
 
-    /** Writes ever smaller chunks until there is no space for a single block. */
+    /**
+     * Writes ever smaller chunks until there is no space for a single block. It then repeats that
+     * write until its input ends, so that every scrape sees new failures.
+     */
     private static final String FILL =
             """
-            import nbd, os, sys
+            import nbd, os, select, sys
             handle = nbd.NBD()
             handle.connect_uri(sys.argv[1])
             at = 0
-            for piece in (1 << 20, 1 << 16, 1 << 12):
+            def fill(piece):
+                global at
                 try:
                     while True:
                         handle.pwrite(os.urandom(piece), at)
                         at += piece
                 except nbd.Error as e:
                     assert e.errno == "ENOSPC", e
+            fill(1 << 20)
+            fill(1 << 16)
+            while not select.select([sys.stdin], [], [], 0.2)[0]:
+                fill(1 << 12)
             handle.flush()
-            print(at)
             """;
 
     @Test
@@ -107,12 +114,16 @@ class PrometheusIT {
 
             // Fill the devices.
             cluster.ashlar("volume", "create", "ballast", "--size", "96MiB");
-            Program.run(LIMIT, "/usr/bin/python3", "-c", FILL, cluster.uri("server-2", "ballast"));
-            Await.until(
-                    "a full device is told of",
-                    LIMIT,
-                    prometheus::firing,
-                    Set.of("AshlarDeviceFull")::equals);
+            String ballast = cluster.uri("server-2", "ballast");
+            try (Program fill = Program.start(List.of("/usr/bin/python3", "-c", FILL, ballast))) {
+                Await.until(
+                        "full devices and failing writes are reported",
+                        LIMIT.multipliedBy(2),
+                        prometheus::firing,
+                        Set.of("AshlarDeviceFull", "AshlarRequestsFail")::equals);
+                fill.endInput();
+                fill.succeed(LIMIT);
+            }
             assertEquals(1, cluster.log("server-1").split("is full: writes", -1).length - 1);
             cluster.ashlar("volume", "delete", "ballast", "--force");
             prometheus.awaitFiring("it is deleted");
