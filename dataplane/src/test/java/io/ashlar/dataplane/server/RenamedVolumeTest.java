@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.ashlar.dataplane.Await;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,13 +30,6 @@ class RenamedVolumeTest {
         assertInstanceOf(Answer.Volume.class, answer, answer::toString);
     }
 
-    /** The class's timeout bounds the wait. */
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            Thread.sleep(10);
-        }
-    }
-
     private static void assertReads(
             byte[] expected, TestCluster cluster, String server, String name) throws IOException {
         try (NbdClient client = cluster.connect(server, name)) {
@@ -52,14 +45,14 @@ class RenamedVolumeTest {
                     NbdClient forwarded = cluster.connect("server-2", "a")) {
                 long epoch = cluster.epoch("a");
                 rename(cluster, "a", "b", false);
-                await(() -> cluster.epoch("b") > epoch);
+                Await.until("a new epoch begins", 60, () -> cluster.epoch("b") > epoch);
                 atHolder.write(0, DATA);
                 assertArrayEquals(DATA, forwarded.read(0, 4096));
                 assertReads(DATA, cluster, "server-3", "a");
                 assertReads(DATA, cluster, "server-3", "b");
             }
 
-            await(() -> cluster.holder("b").isEmpty());
+            Await.until("the lease is released", 60, () -> cluster.holder("b").isEmpty());
             rename(cluster, "b", "b", true);
             cluster.createVolume("a", 8 << 20);
 

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Runs one scenario of each kind in {@code ops/faults}, and checks that no acknowledged write is
- * lost, every history is linearizable, and all mirrors are identical (P1 to P4, P7, P9, P10).
+ * Runs some scenarios of {@code ops/faults}, and checks that no acknowledged write is lost, every
+ * history is linearizable, and all mirrors are identical (P1 to P4, P7, P9, P10).
  *
  * <p>Whether it passes or fails, {@code target/faults} keeps each scenario's history, timeline and
  * longest stall, and the overall {@code summary.txt} and {@code summary.json}. {@code .ci/release}

@@ -61,5 +61,6 @@ class MetadataLeaderLossIT {
             assertEquals(before.epoch(), after.epoch());
             assertEquals(before.extents().getFirst().inSync(), after.extents().getFirst().inSync());
         }
+        cluster.restore(); // the other killed peer starts again, and the volume can be deleted
     }
 }

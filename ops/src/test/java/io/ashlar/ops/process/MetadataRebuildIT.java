@@ -54,7 +54,7 @@ class MetadataRebuildIT {
             // A mirror that lacks the last writes must not count as in sync.
             cluster.kill("server-3");
             io(cluster, "first", "write -P 9 1M 4M");
-            PEERS.forEach(cluster::kill);
+            cluster.killPeers();
             SERVERS.subList(0, 2).forEach(cluster::kill);
             PEERS.forEach(cluster::erase);
 

@@ -69,6 +69,9 @@ class MirrorLossIT {
         assertIdentical(image, "server-1");
         cluster.kill("server-1");
         assertIdentical(image, "server-2");
+
+        // 5. The killed servers start again, and the volume can be deleted.
+        cluster.restore();
     }
 
     /** Waits until every device reports at least the size of the image's files as used. */

@@ -9,9 +9,9 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs a short form of {@code ops/faults mixed}, which combines rollbacks, power cuts and kills
- * with snapshots, clones, backups and mirror moves. {@code .ci/release} runs all steps and
- * operations. The history and the daemons' logs are kept in {@code target/mixed} and {@code
- * target/mixed-moves}.
+ * with snapshots, clones and backups. The full form adds mirror moves. {@code .ci/release} runs all
+ * steps and operations. The history and the daemons' logs are kept in {@code target/mixed} and
+ * {@code target/mixed-moves}.
  */
 @Tag("long")
 class MixedFaultsIT {
@@ -38,7 +38,6 @@ class MixedFaultsIT {
     }
 
     private static void run(String directory, String steps, String operations) {
-
         Writer.require();
         Program.require("ip", "iproute2");
         Program.require("xfs_io", "xfsprogs");
