@@ -68,7 +68,13 @@ public final class CopyBudget {
         return true;
     }
 
-    /** Returns the tokens of a copy that was not made. */
+    /** Takes tokens for a copy that was admitted earlier, even if the bucket is empty by now. */
+    void charge(long bytes, long now) {
+        refill(now);
+        tokens -= bytes;
+    }
+
+    /** Gives back the tokens for a page that was discarded. */
     void refund(long bytes, long now) {
         tokens += bytes;
         refill(now);

@@ -359,11 +359,10 @@ final class Resync {
             return; // runs after every reply, so avoid scanning the pages
         }
         for (int page : stale.pages()) {
-            Optional<Part> part = writes.locked(page) ? Optional.empty() : part(page);
-            if (part.isEmpty()) {
+            if (writes.locked(page) || part(page).isEmpty()) {
                 continue; // locked by another resync, or unreadable for now
             }
-            if (!budget.take(part.get().bytes(), now)) {
+            if (!budget.any(now)) {
                 return;
             }
             throttle.begins(now);
@@ -396,6 +395,8 @@ final class Resync {
             unlock(page);
             return;
         }
+        // Charged here, because the size of the part may change while the lock is awaited.
+        budget.charge(part.get().bytes(), state.now());
         long id = state.nextRequest();
         long check = cuts.isEmpty() ? 0 : state.nextRequest();
         fetching.put(

@@ -39,13 +39,15 @@ final class CopyBudgetTest {
     }
 
     @Test
-    void aRefundIsNotFollowedByABurst() {
+    void aRefundFillsTheBucketAtMost() {
         CopyBudget budget = new CopyBudget(10 << 20, 0);
-        assertTrue(budget.take(7 << 20, 0));
-        budget.refund(7 << 20, 100 * SECOND);
+        budget.charge(7 << 20, 0);
+        assertFalse(budget.any(SECOND / 2));
 
-        assertTrue(budget.take(1 << 20, 100 * SECOND));
-        assertFalse(budget.any(100 * SECOND));
+        budget.refund(7 << 20, SECOND / 2);
+
+        assertTrue(budget.take(1 << 20, SECOND / 2));
+        assertFalse(budget.any(SECOND / 2));
     }
 
     /** A volume of 64 TiB has 4096 extents, and each may have to be copied. */

@@ -197,8 +197,8 @@ final class OverrideScenario {
 
     /**
      * Whether a coordinator from before an override of its volume still runs. The operator must
-     * keep the lost mirrors away from it. Other coordinators without a lease do not count, because
-     * they may serve until the lost servers return (H32).
+     * keep the lost mirrors away from it. Other coordinators without a lease do not count: they
+     * step down only when their volume has pending work (H32), which may require the lost servers.
      */
     private boolean oldCoordinatorRuns() {
         return world.coordinatorEpochs().stream()

@@ -1,0 +1,44 @@
+package io.ashlar.dataplane.coordinator;
+
+import static io.ashlar.dataplane.coordinator.CoordinatorFixture.A;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.ashlar.common.block.BlockRange;
+import io.ashlar.common.block.BlockSet;
+import io.ashlar.common.block.Blocks;
+import io.ashlar.dataplane.message.MirrorReply;
+import io.ashlar.dataplane.message.MirrorRequest;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A resync uses its copy budget for exactly the blocks that it reads. */
+final class ResyncBudgetTest {
+
+    private final CoordinatorFixture fixture =
+            new CoordinatorFixture(List.of(A), 1L << 40, 1L << 40);
+
+    /** Returns the number of blocks of each page read that was sent since the last call. */
+    private List<Integer> reads() {
+        return fixture.taken(A).stream()
+                .filter(MirrorRequest.ReadImage.class::isInstance)
+                .map(read -> BlockSet.indexes(((MirrorRequest.ReadImage) read).mask()).length)
+                .toList();
+    }
+
+    /** The client is active when the lock is requested, and idle when it is granted. */
+    @Test
+    void aCopyThatGrowsWhileItWaitsForItsLockIsChargedInFull() {
+        fixture.limitCopyRate(1 << 20);
+        fixture.write(0, 1);
+        BlockSet twoPages = new BlockSet();
+        twoPages.add(new BlockRange(0, 2 * Blocks.PER_PAGE));
+        fixture.startCopying(twoPages);
+        assertEquals(List.of(), reads(), "the write is not committed");
+
+        fixture.freeze(100);
+        fixture.reply(A, new MirrorReply.Written(10, 1L << 40));
+        fixture.pass(500);
+
+        assertEquals(List.of(Blocks.PER_PAGE), reads());
+    }
+}
