@@ -25,18 +25,27 @@ import java.util.TreeSet;
 /** Debian's Prometheus, set up to scrape a cluster every second and evaluate Ashlar's alerts. */
 final class Prometheus implements AutoCloseable {
 
-    /**
-     * Replaces each alert's {@code for} duration; the next constant replaces its range selectors.
-     */
-    private static final String SHORTLY = "4s";
+    /** Replaces the {@code for} duration of each alert. */
+    private static final String SHORT_FOR = "4s";
 
-    private static final String LOOKING_BACK = "10s";
+    /**
+     * Replaces a {@code for} duration of one minute. {@code AshlarPeerUnreachable} must wait until
+     * the session of a killed server has expired and the metrics show that.
+     */
+    private static final String LONG_FOR = "12s";
+
+    /** Replaces the range selectors. */
+    private static final String RANGE = "10s";
+
     private static final Duration LIMIT = Duration.ofSeconds(40);
     private static final Path SHIPPED = Path.of("metrics");
 
     private final HttpClient client = HttpClient.newHttpClient();
     private final String address;
     private final Program program;
+
+    /** The alerts of the last fault. A missed scrape resolves them, and they then fire again. */
+    private Set<String> lastAwaited = Set.of();
 
     private Prometheus(String address, Program program) {
         this.address = address;
@@ -53,8 +62,9 @@ final class Prometheus implements AutoCloseable {
         Files.writeString(
                 scratch.resolve("alerts.yaml"),
                 Files.readString(SHIPPED.resolve("alerts.yaml"))
-                        .replaceAll("\\bfor: \\w+", "for: " + SHORTLY)
-                        .replaceAll("\\[\\w+\\]", "[" + LOOKING_BACK + "]"));
+                        .replaceAll("\\bfor: (?!1m\\b)\\w+", "for: " + SHORT_FOR)
+                        .replace("for: 1m", "for: " + LONG_FOR)
+                        .replaceAll("\\[\\w+\\]", "[" + RANGE + "]"));
         Files.writeString(
                 scratch.resolve("prometheus.yaml"),
                 """
@@ -141,7 +151,7 @@ final class Prometheus implements AutoCloseable {
     }
 
     /** Returns the names of the alerts that are firing. */
-    Set<String> firing() {
+    private Set<String> firing() {
         Set<String> names = new TreeSet<>();
         for (JsonNode alert : data("/api/v1/alerts").get("alerts")) {
             if (alert.get("state").asText().equals("firing")) {
@@ -155,7 +165,9 @@ final class Prometheus implements AutoCloseable {
     void awaitFiring(String when, String... alerts) {
         Set<String> wanted = new TreeSet<>(Set.of(alerts));
         Set<String> allowed = new HashSet<>(firing());
+        allowed.addAll(lastAwaited);
         allowed.addAll(wanted);
+        lastAwaited = wanted;
         Await.until(
                 when + ": " + wanted,
                 LIMIT,
@@ -165,6 +177,12 @@ final class Prometheus implements AutoCloseable {
                     return now;
                 },
                 wanted::equals);
+    }
+
+    /** Waits until exactly these alerts fire, while a fault builds up through other states. */
+    void awaitEventuallyFiring(String when, Duration limit, String... alerts) {
+        lastAwaited = Set.of(alerts);
+        Await.until(when + ": " + lastAwaited, limit, this::firing, lastAwaited::equals);
     }
 
     /** Returns the result of each rule's last evaluation, which is "ok" on success. */

@@ -94,8 +94,13 @@ class PrometheusIT {
                         "AshlarServerDown",
                         "AshlarVolumeDegraded",
                         "AshlarVolumeUnavailable");
-                assertEquals(1, prometheus.query("ashlar_volume_mirrors_missing == 1").size());
+                Await.until(
+                        "one volume lacks a mirror",
+                        LIMIT,
+                        () -> prometheus.query("ashlar_volume_mirrors_missing == 1").size(),
+                        volumes -> volumes == 1);
                 cluster.restart(holder);
+                cluster.awaitInSync("db", LIMIT);
                 prometheus.awaitFiring("it is back");
 
                 // Kill a metadata follower and then the leader, so that the quorum is lost.
@@ -116,11 +121,11 @@ class PrometheusIT {
             cluster.ashlar("volume", "create", "ballast", "--size", "96MiB");
             String ballast = cluster.uri("server-2", "ballast");
             try (Program fill = Program.start(List.of("/usr/bin/python3", "-c", FILL, ballast))) {
-                Await.until(
-                        "full devices and failing writes are reported",
+                prometheus.awaitEventuallyFiring(
+                        "the devices are full",
                         LIMIT.multipliedBy(2),
-                        prometheus::firing,
-                        Set.of("AshlarDeviceFull", "AshlarRequestsFail")::equals);
+                        "AshlarDeviceFull",
+                        "AshlarRequestsFail");
                 fill.endInput();
                 fill.succeed(LIMIT);
             }
