@@ -27,6 +27,9 @@ final class MetadataGroup {
 
     static final Duration SESSION = Duration.ofMillis(2500);
 
+    /** The share of requests and answers that are late even without a fault. */
+    static final int LATE_PERCENT = 2;
+
     /** The longest delay of a request. */
     private static final long LATEST = Nanos.seconds(2);
 
@@ -43,7 +46,7 @@ final class MetadataGroup {
     private final Set<Sent> shrinking = new HashSet<>();
     private long shrinkSentAt = -LATEST;
     private int lossPercent;
-    private int latePercent = 2;
+    private int latePercent = LATE_PERCENT;
     private boolean down;
 
     MetadataGroup(World world) {

@@ -19,8 +19,6 @@ final class Nemesis {
     /** Clock rates stay within the bound that the protocol assumes. */
     private static final long DRIFT_MILLIONTHS = 10_000;
 
-    private static final int LATE_PERCENT = 2;
-
     private static final Set<Fault> LOSE_A_DEVICE =
             EnumSet.of(Fault.DEVICE_REPLACED, Fault.ROLLED_BACK, Fault.DUPLICATED);
 
@@ -311,7 +309,7 @@ final class Nemesis {
     private void changesAreLate() {
         long time = aWhile(Nanos.seconds(4));
         world.metadata().latePercent(40);
-        later(time, () -> world.metadata().latePercent(LATE_PERCENT));
+        later(time, () -> world.metadata().latePercent(MetadataGroup.LATE_PERCENT));
         later(rng.between(0, time), this::handOver);
     }
 
@@ -454,7 +452,7 @@ final class Nemesis {
         world.network().slowest(Nanos.millis(2));
         world.metadata().down(false);
         world.metadata().lossPercent(0);
-        world.metadata().latePercent(LATE_PERCENT);
+        world.metadata().latePercent(MetadataGroup.LATE_PERCENT);
         for (Server server : world.servers()) {
             server.cutFromMetadata(false);
             boolean goesOn =

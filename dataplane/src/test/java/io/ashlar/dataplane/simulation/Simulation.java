@@ -207,8 +207,12 @@ final class Simulation {
         world.metadata().down(false);
         world.becameCalm();
         if (world.leaseFollowedSince(began - HANDOVER_TIME)) {
-            // The outage may have delayed that handover. It must end before the next phase.
+            // The outage may have delayed that handover. It must end before the next phase. If a
+            // third server takes the lease, clients need the metadata group to find that server,
+            // so the bound holds only if the group answers in less time than the bound.
+            world.metadata().latePercent(0);
             serveFor(HANDOVER_TIME, P9_BOUND, "P9 no metadata needed");
+            world.metadata().latePercent(MetadataGroup.LATE_PERCENT);
         }
     }
 

@@ -81,6 +81,13 @@ final class SimulationTest {
         assertTrue(outcome.clean(), outcome::report);
     }
 
+    /** The outage interrupts a handover, and a third server then takes the lease for a snapshot. */
+    @Test
+    void clientsFindAThirdServerThatTakesTheLeaseDuringAHandover() {
+        Simulation.Outcome outcome = Simulation.run(12_418_700, BugInjector.NONE);
+        assertTrue(outcome.clean(), outcome::report);
+    }
+
     @Test
     void runsASeedTheSameWayEveryTime() {
         Simulation.Outcome once = Simulation.run(7, BugInjector.NONE);
