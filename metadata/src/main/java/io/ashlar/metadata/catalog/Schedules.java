@@ -80,14 +80,16 @@ public final class Schedules {
             if (inFlight.contains(schedule.id())) {
                 continue; // a schedule has one run in flight at a time
             }
-            if (schedule.due(now)) {
-                due.add(new Command.FireSchedule(schedule.id(), schedule.moment(now), now));
-            } else if (!schedule.equals(settled.get(schedule.id()))) {
+            // Prune first: if snapshots take longer than the period, the schedule is always due.
+            if (!schedule.equals(settled.get(schedule.id()))) {
                 List<Command> surplus = surplus(tables, schedule);
                 due.addAll(surplus);
                 if (surplus.isEmpty()) {
                     settled.put(schedule.id(), schedule);
                 }
+            }
+            if (schedule.due(now)) {
+                due.add(new Command.FireSchedule(schedule.id(), schedule.moment(now), now));
             }
         }
         reclaimSpace(tables, reports, nanos, due);

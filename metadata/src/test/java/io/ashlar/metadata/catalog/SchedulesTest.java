@@ -340,4 +340,16 @@ class SchedulesTest {
                 twice.message().contains("'data' already has a schedule with the period 1h"),
                 twice.message());
     }
+
+    @Test
+    void oldSnapshotsAreDeletedEvenIfTheScheduleIsAlwaysDue() {
+        scheduled("data", 2);
+        Instant start = Instant.parse("2026-03-01T00:00:00Z");
+        for (int hour = 0; hour < 6; hour++) {
+            look(start.plus(Duration.ofHours(hour)).toEpochMilli()).forEach(catalog::submit);
+            takeAll();
+        }
+
+        assertEquals(3, names("data").size(), "the two to keep, and the one just taken");
+    }
 }
