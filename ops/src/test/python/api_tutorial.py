@@ -75,11 +75,12 @@ def control(*words):
 
 
 def tutorial():
-    assert cluster.get_health().servers_alive == 3
+    until("three servers", lambda: cluster.get_health().servers_alive == 3)
     assert cluster.get_cluster().available > 0
     volumes.create_volume(ashlar.NewVolume(name="demo", size=16 * MIB, labels={"team": "db"}))
     write("demo", 0xaa, 2 * MIB)
-    assert [row.health for row in volumes.list_volumes(label="team=db").items] == ["healthy"]
+    until("healthy", lambda: [
+        row.health for row in volumes.list_volumes(label="team=db").items] == ["healthy"])
 
     control("kill", "server-2")
     write("demo", 0xbb, MIB)

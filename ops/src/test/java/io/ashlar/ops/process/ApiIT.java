@@ -240,8 +240,15 @@ class ApiIT {
                         name + " is answered",
                         LIMIT,
                         attempt,
-                        reply -> reply.filter(got -> got.status() != 503).isPresent())
+                        reply -> reply.filter(ApiIT::isFinal).isPresent())
                 .orElseThrow();
+    }
+
+    /** After an election, a server's session may expire briefly, so that placement fails. */
+    private static boolean isFinal(ApiClient.Reply reply) {
+        return reply.status() != 503
+                && !(reply.status() == 409
+                        && reply.json().path("code").asText().equals("UNPLACEABLE"));
     }
 
     /** Checks that the instance exports exactly the metrics that its page lists. */

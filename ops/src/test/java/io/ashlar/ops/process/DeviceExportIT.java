@@ -31,6 +31,7 @@ class DeviceExportIT {
             String device = cluster.device("server-1").toString();
             String refusal = cluster.ashlarFails("device", "verify", device);
             assertTrue(refusal.contains("open in another process"), refusal);
+            cluster.awaitInSync("files", LIMIT);
             List.of("server-1", "server-2").forEach(cluster::kill);
             cluster.killPeers();
 

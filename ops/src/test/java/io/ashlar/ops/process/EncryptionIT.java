@@ -81,6 +81,7 @@ class EncryptionIT {
         Path secret = image(SECRET);
         Path known = image(KNOWN);
         try (LocalCluster cluster = start()) {
+            cluster.awaitMasterKeys(Set.of("2026"), LIMIT);
             create(cluster, "secret", "8MiB", "--master-key", keys.toString());
             create(cluster, "busy", "64MiB", "--master-key", keys.toString());
             create(cluster, "known", "8MiB");
@@ -180,6 +181,7 @@ class EncryptionIT {
             "--store", scratch.resolve("store").toString(), "--key", backupKey.toString()
         };
         try (LocalCluster cluster = start()) {
+            cluster.awaitMasterKeys(Set.of("2026"), LIMIT);
             create(cluster, "secret", "8MiB", "--master-key", keys.toString());
             String uri = cluster.uri("server-1", "secret");
             Program.run(LIMIT, "nbdcopy", "--flush", secret.toString(), uri);
@@ -206,6 +208,7 @@ class EncryptionIT {
             }
 
             cluster.awaitInSync("secret", LIMIT);
+            awaitLeaseReleased(cluster, "secret");
             cluster.kill("server-1");
             String[] export = {
                 "device",
@@ -228,8 +231,7 @@ class EncryptionIT {
             hangUp(cluster, "2026", "2027");
             cluster.awaitInSync("secret", LIMIT);
             cluster.ashlar(with(masterKey, "volume", "rekey", "secret"));
-            cluster.await(
-                    "nobody needs it", "secret", LIMIT, volume -> volume.coordinator().isEmpty());
+            awaitLeaseReleased(cluster, "secret");
             assertReads(secret, uri);
             cluster.kill("server-1");
             Files.writeString(keys, NEW);
@@ -258,5 +260,10 @@ class EncryptionIT {
                 "--server-option=--master-key",
                 "--server-option=" + keys,
                 "--server-option=--lease-follow-delay=0");
+    }
+
+    private static void awaitLeaseReleased(LocalCluster cluster, String name) {
+        cluster.await(
+                "the lease is released", name, LIMIT, volume -> volume.coordinator().isEmpty());
     }
 }

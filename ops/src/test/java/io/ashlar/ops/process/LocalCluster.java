@@ -78,7 +78,15 @@ final class LocalCluster implements AutoCloseable {
      * has three servers, and one metadata peer in the short form or three in the full form.
      */
     static LocalCluster start(String name, String... options) {
-        return start(OPS, name, Stream.concat(Stream.of(DEFAULT_PEERS), Stream.of(options)));
+        LocalCluster cluster =
+                start(OPS, name, Stream.concat(Stream.of(DEFAULT_PEERS), Stream.of(options)));
+        try {
+            cluster.peerProcesses().forEach(cluster::awaitJoined);
+        } catch (AssertionError e) {
+            cluster.close();
+            throw e;
+        }
+        return cluster;
     }
 
     /** Starts three peers and three servers of another build, given its {@code ops} directory. */
@@ -94,6 +102,17 @@ final class LocalCluster implements AutoCloseable {
                 Stream.concat(Stream.of("start", "--device-bytes=" + DEVICE_BYTES), options);
         controlWith(ops, directory, words.toArray(String[]::new));
         return new LocalCluster(directory, ops);
+    }
+
+    /** Servers start as soon as two peers form a quorum. The third may not be a member yet. */
+    private void awaitJoined(String peer) {
+        Await.until(
+                peer + " has joined the group",
+                COMMAND_LIMIT,
+                () -> log(peer),
+                log ->
+                        log.contains("forms a new group")
+                                || log.contains("is up to date and a member"));
     }
 
     private static String control(Path directory, String... words) {
@@ -117,11 +136,14 @@ final class LocalCluster implements AutoCloseable {
 
     /** Kills the whole metadata group. */
     void killPeers() {
-        layout.get("pids")
+        peerProcesses().forEach(this::kill);
+    }
+
+    private Stream<String> peerProcesses() {
+        return layout.get("pids")
                 .propertyStream()
                 .map(Map.Entry::getKey)
-                .filter(process -> process.startsWith("metadata-"))
-                .forEach(this::kill);
+                .filter(process -> process.startsWith("metadata-"));
     }
 
     /** Freezes a process with SIGSTOP. Its connections and files stay open. */

@@ -72,7 +72,9 @@ class RollingRebootIT {
                     cluster.ashlar("server", "maintenance", "exit", server);
                     assertTrue(
                             cluster.volume("db").mirrors().stream()
-                                    .allMatch(VolumeReport.Mirror::inSync));
+                                    .anyMatch(mirror ->
+                                            mirror.server().equals(server) && mirror.inSync()));
+                    cluster.awaitInSync("db", LIMIT);
                     assertEquals(mirrors, mirrorIds(cluster));
                 }
                 // The writer fails on any I/O error. It only reconnects when its server stops.

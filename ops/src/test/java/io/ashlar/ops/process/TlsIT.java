@@ -58,11 +58,15 @@ class TlsIT {
             Path copy = scratch.resolve("copy");
             Program.run(LIMIT, "nbdcopy", uri(cluster, 2, "own-1", reader), copy.toString());
             assertEquals(-1, Files.mismatch(image, copy));
-            JsonNode shown =
-                    LocalCluster.json(
-                            cluster.ashlar("--tls", tls, "volume", "show", "own-1", "-o", "json"));
-            assertEquals(3, shown.get("mirrors").size());
-            shown.get("mirrors").forEach(m -> assertTrue(m.get("inSync").asBoolean(), m + ""));
+            String[] show = {"--tls", tls, "volume", "show", "own-1", "-o", "json"};
+            Await.until(
+                    "three mirrors are in sync",
+                    LIMIT,
+                    () -> LocalCluster.json(cluster.ashlar(show)).get("mirrors"),
+                    mirrors ->
+                            mirrors.size() == 3
+                                    && mirrors.valueStream()
+                                            .allMatch(m -> m.get("inSync").asBoolean()));
 
             refused(image, uri(cluster, 1, "own-1", reader), "read");
             refused(image, uri(cluster, 1, "other", owner), "");
