@@ -102,7 +102,7 @@ final class DeletionDuringResyncTest {
         assertEquals(List.of(TUESDAY), start(), "also if a member still lists it");
     }
 
-    /** Otherwise a resync would copy nothing while snapshots are deleted more often than pages. */
+    /** Otherwise frequent snapshot deletions could use up the whole budget of a slow resync. */
     @Test
     void aDiscardedPageDoesNotCountAgainstTheCopyRate() {
         stage.limitCopyRate(Blocks.SIZE);
