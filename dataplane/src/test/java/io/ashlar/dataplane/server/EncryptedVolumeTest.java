@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -102,12 +101,10 @@ class EncryptedVolumeTest {
     }
 
     private static boolean has(Path device, String text) throws IOException {
-        try (Stream<Path> files = Files.walk(device)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                String all = Files.readString(file, StandardCharsets.ISO_8859_1);
-                if (all.contains(text)) {
-                    return true;
-                }
+        for (Path file : ServerFiles.below(device)) {
+            if (Files.isRegularFile(file)
+                    && Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
+                return true;
             }
         }
         return false;

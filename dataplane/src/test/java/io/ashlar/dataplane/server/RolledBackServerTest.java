@@ -204,10 +204,8 @@ final class RolledBackServerTest {
     }
 
     private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.filter(f -> !f.toString().endsWith(".next")).toList()) {
-                Files.copy(file, to.resolve(from.relativize(file)));
-            }
+        for (Path file : ServerFiles.below(from)) {
+            Files.copy(file, to.resolve(from.relativize(file)));
         }
     }
 
