@@ -26,8 +26,7 @@ final class SimulationTest {
     void keepsEveryPromiseToMultipathHosts() {
         for (long seed = MultipathHost.FIRST_SEED; seed < MultipathHost.FIRST_SEED + 75; seed++) {
             if (MultipathHost.isHost(seed, 0)) {
-                Simulation.Outcome outcome = Simulation.run(seed, BugInjector.NONE);
-                assertTrue(outcome.clean(), outcome::report);
+                assertClean(seed);
             }
         }
     }
@@ -35,57 +34,49 @@ final class SimulationTest {
     /** A frozen server reads the flush when the client already has its next connection. */
     @Test
     void aFlushCountsForTheConnectionThatCarriedIt() {
-        Simulation.Outcome outcome = Simulation.run(5_300_192_271L, BugInjector.NONE);
-        assertTrue(outcome.clean(), outcome::report);
+        assertClean(5_300_192_271L);
     }
 
     /** A drain that is undone leaves a surplus mirror, which is in sync before a move's target. */
     @Test
     void aMoveMayEndOnTheMirrorOfAnUndoneDrain() {
-        Simulation.Outcome outcome = Simulation.run(2_026_726_249L, BugInjector.NONE);
-        assertTrue(outcome.clean(), outcome::report);
+        assertClean(2_026_726_249L);
     }
 
     /** The outage begins after the lease was released, and before the successor has it. */
     @Test
     void theOldCoordinatorServesWhileItsSuccessorWaitsForMetadata() {
-        Simulation.Outcome outcome = Simulation.run(480, BugInjector.NONE);
-        assertTrue(outcome.clean(), outcome::report);
+        assertClean(480);
     }
 
     /** The other member is lost, so the takeover waits until the operator keeps this one. */
     @Test
     void anOverrideKeepsAMemberWhoseRollbackWasNotDetected() {
-        Simulation.Outcome outcome = Simulation.run(5_114_450, BugInjector.NONE);
-        assertTrue(outcome.clean(), outcome::report);
+        assertClean(5_114_450);
     }
 
     /** A mirror is dropped while a fence waits, and a later epoch creates it again. */
     @Test
     void aDroppedMirrorDoesNotAdmitItsPendingFence() {
-        Simulation.Outcome outcome = Simulation.run(5_123_578, BugInjector.NONE);
-        assertTrue(outcome.clean(), outcome::report);
+        assertClean(5_123_578);
     }
 
     /** A delayed request gives a lease to a lost server. No override affects that volume. */
     @Test
     void lostServersReturnWhileACoordinatorServesWithoutItsLease() {
-        Simulation.Outcome outcome = Simulation.run(9_145_312, BugInjector.NONE);
-        assertTrue(outcome.clean(), outcome::report);
+        assertClean(9_145_312);
     }
 
     /** The copy rate allows one page per second, and snapshots are deleted almost as often. */
     @Test
     void aSlowResyncEndsWhileSnapshotsAreDeleted() {
-        Simulation.Outcome outcome = Simulation.run(9_195_994, BugInjector.NONE);
-        assertTrue(outcome.clean(), outcome::report);
+        assertClean(9_195_994);
     }
 
     /** The outage interrupts a handover, and a third server then takes the lease for a snapshot. */
     @Test
     void clientsFindAThirdServerThatTakesTheLeaseDuringAHandover() {
-        Simulation.Outcome outcome = Simulation.run(12_418_700, BugInjector.NONE);
-        assertTrue(outcome.clean(), outcome::report);
+        assertClean(12_418_700);
     }
 
     @Test
@@ -93,5 +84,10 @@ final class SimulationTest {
         Simulation.Outcome once = Simulation.run(7, BugInjector.NONE);
         Simulation.Outcome again = Simulation.run(7, BugInjector.NONE);
         assertEquals(once, again);
+    }
+
+    private static void assertClean(long seed) {
+        Simulation.Outcome outcome = Simulation.run(seed, BugInjector.NONE);
+        assertTrue(outcome.clean(), outcome::report);
     }
 }
