@@ -75,8 +75,26 @@ final class BackupReader {
         return newest;
     }
 
+    /**
+     * Reads a backup's root again. Its map may have moved.
+     *
+     * @throws StorageException {@code NOT_FOUND} if the backup was deleted
+     */
+    Root requireCurrent(Backup backup) {
+        return currentRoot(backup)
+                .orElseThrow(() ->
+                        new StorageException(
+                                ErrorCode.NOT_FOUND,
+                                "backup '%s@%s' was deleted meanwhile"
+                                        .formatted(backup.volume(), backup.name())));
+    }
+
     /** Reads a backup's description from the store again; empty if the backup was deleted. */
     private Optional<Backup> current(Backup backup) {
+        return currentRoot(backup).map(Root::backup);
+    }
+
+    private Optional<Root> currentRoot(Backup backup) {
         Optional<Root> now = Roots.read(store, backup.name(), true);
         if (now.isEmpty() && store.readIfPresent(store.label()).isEmpty()) {
             throw new StorageException(
@@ -84,7 +102,7 @@ final class BackupReader {
                     "the backups of '%s' have disappeared from the store: is its disk still mounted?"
                             .formatted(store.volume()));
         }
-        return now.filter(root -> root.isVersionOf(backup)).map(Root::backup);
+        return now.filter(root -> root.isVersionOf(backup));
     }
 
     /** Verifies backups. The result omits those that were deleted during the verification. */

@@ -17,9 +17,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Creates, lists, verifies, restores and prunes the backups in one store, which is a directory or
@@ -151,6 +153,12 @@ public final class Backups implements AutoCloseable {
         return new VolumeStore(objects, volume, key, compression, environment);
     }
 
+    private Stream<VolumeStore> stores(Optional<String> volume) {
+        return volume.map(Stream::of)
+                .orElseGet(() -> objects.directories().stream().filter(ObjectNames::isValid))
+                .map(this::store);
+    }
+
     private VolumeStore storeToChange(String volume) {
         key.ifPresent(BackupKey::requireSecret);
         return store(volume);
@@ -163,11 +171,7 @@ public final class Backups implements AutoCloseable {
 
     /** Lists the backups of one volume or of all, including the backups whose roots are damaged. */
     public Listing listing(Optional<String> volume) {
-        List<Roots> all =
-                volume.map(List::of).orElseGet(objects::directories).stream()
-                        .filter(name -> volume.isPresent() || ObjectNames.isValid(name))
-                        .map(name -> Roots.read(store(name)))
-                        .toList();
+        List<Roots> all = stores(volume).map(Roots::read).toList();
         return new Listing(
                 all.stream().flatMap(roots -> roots.readable().stream()).map(Root::backup).toList(),
                 all.stream().flatMap(roots -> roots.unreadable().stream()).toList());
@@ -184,14 +188,44 @@ public final class Backups implements AutoCloseable {
      * @throws StorageException {@code NOT_FOUND} if the backup was deleted
      */
     public int blockBytes(Backup backup) {
-        return Roots.read(store(backup.volume()), backup.name(), true)
-                .filter(root -> root.isVersionOf(backup))
-                .map(root -> root.extension().blockBytes())
-                .orElseThrow(() ->
-                        new StorageException(
-                                ErrorCode.NOT_FOUND,
-                                "backup '%s@%s' was deleted meanwhile"
-                                        .formatted(backup.volume(), backup.name())));
+        return current(backup).extension().blockBytes();
+    }
+
+    private Root current(Backup backup) {
+        return new BackupReader(store(backup.volume())).requireCurrent(backup);
+    }
+
+    /**
+     * Stores a hold on a backup, or resumes the hold that has this id. Until the hold is released,
+     * no pruning or deletion removes the backup, in whichever cluster it runs. This takes no lock.
+     *
+     * <p>It also returns if the backup exists but cannot be held, so that the backup can still be
+     * restored; {@link BackupHold#warning} then says why. That happens if the store refuses writes,
+     * or if a command has stopped in the middle of deleting this backup.
+     *
+     * @param owner what needs the backup, such as "restore to volume 'db' of cluster ID"
+     * @throws StorageException {@code NOT_FOUND} if the backup was deleted
+     */
+    public BackupHold hold(Backup backup, UUID id, String owner) {
+        return BackupHold.take(
+                store(backup.volume()), backup, id, owner, BackupHold.Timing.DEFAULT);
+    }
+
+    /** Lists the holds on the backups of one volume, or of all. */
+    public List<Hold> holds(Optional<String> volume) {
+        return stores(volume).flatMap(store -> new Holds(store).list(_ -> true).stream()).toList();
+    }
+
+    /** Removes the holds with this id, if there are any, and returns them. */
+    public List<Hold> release(UUID id) {
+        return stores(Optional.empty())
+                .flatMap(store -> new Holds(store).release(id).stream())
+                .toList();
+    }
+
+    /** Like {@link #release(UUID)}, but looks only at the backups of one volume. */
+    public List<Hold> release(String volume, UUID id) {
+        return new Holds(store(volume)).release(id);
     }
 
     /**
@@ -265,7 +299,8 @@ public final class Backups implements AutoCloseable {
      */
     public void restore(Backup backup, BulkClient volume, boolean zeroed, DoubleConsumer progress) {
         if (!zeroed) {
-            store(backup.volume()).map(backup); // fail before zeroing if the map is unreadable
+            // Fail before zeroing if the map is unreadable.
+            store(backup.volume()).map(current(backup).backup());
             volume.zero(0, volume.bytes());
         }
         restoreTo(backup, RestoreTarget.of(volume), false, progress);
@@ -307,7 +342,8 @@ public final class Backups implements AutoCloseable {
 
     /**
      * Deletes the expired backups, and the packs that are no longer referenced. If several volumes
-     * have had this name, the retention applies to each of them separately.
+     * have had this name, the retention applies to each of them separately. An expired backup that
+     * is held is kept, with a warning.
      *
      * @param cluster the id of the cluster whose backups to prune; required if the store has
      *     backups of this name from several clusters
@@ -317,6 +353,12 @@ public final class Backups implements AutoCloseable {
      */
     public Pruned prune(
             String volume, Retention retention, Optional<String> cluster, boolean dryRun) {
+        return warnOfHolds(applyRetention(volume, retention, cluster, dryRun));
+    }
+
+    /** Prunes like {@code prune}, but returns the holds on expired backups instead of warning. */
+    public PruneResult applyRetention(
+            String volume, Retention retention, Optional<String> cluster, boolean dryRun) {
         VolumeStore store = dryRun ? store(volume) : storeToChange(volume);
         return new Pruning(store)
                 .prune(retention, roots -> roots.ofCluster(cluster, store::warn), dryRun);
@@ -324,11 +366,23 @@ public final class Backups implements AutoCloseable {
 
     /** Prunes only the backups with the same cluster and volume id as {@code made}. */
     public Pruned pruneAfter(Backup made, Retention retention) {
-        return new Pruning(storeToChange(made.volume()))
-                .prune(retention, roots -> roots.of(Root.identity(made)), false);
+        return warnOfHolds(
+                new Pruning(storeToChange(made.volume()))
+                        .prune(retention, roots -> roots.of(Root.identity(made)), false));
     }
 
-    /** Deletes one backup, even a damaged one, and the packs that nothing else needs. */
+    private Pruned warnOfHolds(PruneResult result) {
+        for (Hold hold : result.held()) {
+            environment.warnings().accept("an expired backup is kept: " + hold.description());
+        }
+        return result.pruned();
+    }
+
+    /**
+     * Deletes one backup, even a damaged one, and the packs that nothing else needs.
+     *
+     * @throws StorageException {@code IN_USE} if the backup is held
+     */
     public Pruned delete(String volume, String name) {
         return new Pruning(storeToChange(volume)).delete(VolumeStore.checked(name));
     }

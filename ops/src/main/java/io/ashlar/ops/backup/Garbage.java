@@ -24,7 +24,7 @@ final class Garbage {
     private final StoredPacks packs;
     private final Set<String> needed = new HashSet<>();
     private final Set<String> pinned = new HashSet<>();
-    private final List<Root> intact = new ArrayList<>();
+    private final List<Root> compactable = new ArrayList<>();
     private final List<String> obsolete = new ArrayList<>();
     private final List<String> unreadable = new ArrayList<>();
 
@@ -43,7 +43,10 @@ final class Garbage {
                 .map(Backups.Unreadable::name)
                 .filter(name -> !deleted.contains(name))
                 .forEach(unreadable::add);
-        kept.forEach(this::keep);
+        Holds holds = new Holds(store);
+        Set<String> held = holds.heldBackups();
+        kept.forEach(root -> keep(root, held.contains(root.name())));
+        obsolete.addAll(holds.leftovers(name -> roots.contains(name) && !deleted.contains(name)));
         pin(
                 store.checkpoints(),
                 checkpoint ->
@@ -60,12 +63,16 @@ final class Garbage {
         }
     }
 
-    private void keep(Root root) {
+    /**
+     * Keeps the packs of a backup. Those of a held backup are not compacted either, because its
+     * restore would have to start again.
+     */
+    private void keep(Root root, boolean held) {
         Optional<BackupMap> map = store.mapIfReadable(root.backup());
         if (map.isEmpty()) {
             unreadable.add(root.name());
-        } else if (packs.unusable(root.backup().map(), map.get()).isEmpty()) {
-            intact.add(root);
+        } else if (!held && packs.unusable(root.backup().map(), map.get()).isEmpty()) {
+            compactable.add(root);
             addPacks(root, map.get(), needed);
         } else {
             addPacks(root, map.get(), pinned);
@@ -102,12 +109,12 @@ final class Garbage {
         return unreadable;
     }
 
-    /** The retained backups that have no missing or damaged pack, the oldest first. */
-    List<Root> intact() {
-        return intact;
+    /** The retained backups that are intact and not held, the oldest first. */
+    List<Root> compactable() {
+        return compactable;
     }
 
-    /** The sizes of the packs that only {@link #intact} backups need. */
+    /** The sizes of the packs that only {@link #compactable} backups need. */
     Map<String, Long> movable() {
         Map<String, Long> sizes = new HashMap<>();
         needed.stream()

@@ -2,11 +2,13 @@ package io.ashlar.ops.backup;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -15,17 +17,20 @@ import java.util.stream.Stream;
  */
 final class Pruning {
     private final VolumeStore store;
+    private final Holds holds;
 
     Pruning(VolumeStore store) {
         this.store = store;
+        this.holds = new Holds(store);
     }
 
     /**
-     * Deletes the expired backups, and compacts packs that consist mostly of unreferenced blocks.
+     * Deletes the expired backups that are not held, and compacts packs that consist mostly of
+     * unreferenced blocks. Holds have no influence on which backups expire.
      *
      * @param scope selects the backups to which the retention applies
      */
-    Backups.Pruned prune(Retention retention, Function<Roots, List<Root>> scope, boolean dryRun) {
+    PruneResult prune(Retention retention, Function<Roots, List<Root>> scope, boolean dryRun) {
         if (retention.isEmpty()) {
             throw new StorageException(
                     ErrorCode.INVALID,
@@ -35,16 +40,28 @@ final class Pruning {
         if (dryRun) {
             Roots roots = Roots.read(store);
             List<String> expired = expired(roots, retention, scope);
-            return new Backups.Pruned(
-                    expired, new Garbage(store, roots, Set.copyOf(expired)).bytes());
+            List<Hold> held = holds.list(hold -> expired.contains(hold.backup()));
+            List<String> deleted = without(expired, held);
+            long bytes = new Garbage(store, roots, Set.copyOf(deleted)).bytes();
+            return new PruneResult(new Backups.Pruned(deleted, bytes), held);
         }
         try (VolumeLock lock = VolumeLock.take(store)) {
             Roots roots = Roots.read(store);
             List<String> expired = expired(roots, retention, scope);
-            return new Backups.Pruned(expired, deleteAndRepack(lock, roots, expired));
+            List<Hold> held = new ArrayList<>();
+            expired.forEach(name -> held.addAll(holds.deleteUnlessHeld(lock, name)));
+            List<String> deleted = without(expired, held);
+            long bytes = freeAndRepack(lock, roots, deleted);
+            return new PruneResult(new Backups.Pruned(deleted, bytes), List.copyOf(held));
         } finally {
             StoredPacks.markUnreadable(store);
         }
+    }
+
+    private static List<String> without(List<String> backups, List<Hold> held) {
+        return backups.stream()
+                .filter(name -> held.stream().noneMatch(hold -> hold.backup().equals(name)))
+                .toList();
     }
 
     /**
@@ -71,18 +88,18 @@ final class Pruning {
     }
 
     /**
-     * Deletes the expired backups and then compacts packs, in this order because compaction needs
-     * free space. Returns the number of bytes freed.
+     * Deletes the garbage and then compacts packs, in this order because compaction needs free
+     * space. Returns the number of bytes freed.
      */
-    private long deleteAndRepack(VolumeLock lock, Roots roots, List<String> expired) {
-        Garbage garbage = delete(lock, roots, expired);
+    private long freeAndRepack(VolumeLock lock, Roots roots, List<String> deleted) {
+        Garbage garbage = deleteGarbage(lock, roots, deleted);
         if (!garbage.unreadable().isEmpty()) {
             throw new StorageException(
                     ErrorCode.CORRUPT,
                     "deleted %d backups, but %s"
-                            .formatted(expired.size(), spaceNotFreed(roots, garbage)));
+                            .formatted(deleted.size(), spaceNotFreed(roots, garbage)));
         }
-        return garbage.bytes() + repack(lock, garbage.intact(), garbage.movable());
+        return garbage.bytes() + repack(lock, garbage.compactable(), garbage.movable());
     }
 
     /** Compacts packs if that is worthwhile, and returns the number of bytes freed. */
@@ -104,10 +121,12 @@ final class Pruning {
                                                     .map(root::at))
                                     .toList();
                         });
-        return written == 0 ? 0 : delete(lock, Roots.read(store), List.of()).bytes() - written;
+        return written == 0
+                ? 0
+                : deleteGarbage(lock, Roots.read(store), List.of()).bytes() - written;
     }
 
-    /** Deletes one backup, even a damaged one. */
+    /** Deletes one backup, even a damaged one, unless it is held. */
     Backups.Pruned delete(String name) {
         requireBackups();
         try (VolumeLock lock = VolumeLock.take(store)) {
@@ -117,8 +136,14 @@ final class Pruning {
                         ErrorCode.NOT_FOUND,
                         "there is no backup '%s@%s'".formatted(store.volume(), name));
             }
+            List<Hold> held = holds.deleteUnlessHeld(lock, name);
+            if (!held.isEmpty()) {
+                throw new StorageException(
+                        ErrorCode.IN_USE,
+                        held.stream().map(Hold::description).collect(Collectors.joining("; ")));
+            }
             return new Backups.Pruned(
-                    List.of(name), freed(roots, delete(lock, roots, List.of(name))));
+                    List.of(name), freed(roots, deleteGarbage(lock, roots, List.of(name))));
         }
     }
 
@@ -132,7 +157,8 @@ final class Pruning {
             List<String> checkpoints = NewPacks.listByCommands(store, store.checkpoints());
             lock.check();
             checkpoints.forEach(store.objects()::delete);
-            return new Backups.Pruned(List.of(), freed(roots, delete(lock, roots, List.of())));
+            return new Backups.Pruned(
+                    List.of(), freed(roots, deleteGarbage(lock, roots, List.of())));
         }
     }
 
@@ -156,15 +182,11 @@ final class Pruning {
     }
 
     /**
-     * Deletes the named backups, and then the garbage. Before it deletes packs, it lists the roots
-     * again and requires the same result, because a backup that a faulty listing omitted would lose
-     * its packs.
+     * Deletes the garbage, after the roots of the named backups have been deleted. Before it
+     * deletes packs, it lists the roots again and requires the same result, because a backup that a
+     * faulty listing omitted would lose its packs.
      */
-    private Garbage delete(VolumeLock lock, Roots roots, List<String> names) {
-        for (String name : names) {
-            lock.check();
-            store.objects().delete(store.root(name));
-        }
+    private Garbage deleteGarbage(VolumeLock lock, Roots roots, List<String> names) {
         Garbage garbage = new Garbage(store, roots, Set.copyOf(names));
         Set<String> expected = new TreeSet<>(roots.listed());
         names.forEach(expected::remove);

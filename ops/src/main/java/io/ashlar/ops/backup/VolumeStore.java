@@ -125,6 +125,14 @@ final class VolumeStore {
         return volume + "/damaged/";
     }
 
+    String holds() {
+        return volume + "/hold-";
+    }
+
+    String deletionMarkers() {
+        return volume + "/deleting-";
+    }
+
     Optional<byte[]> readIfPresent(String object) {
         try {
             return Optional.of(objects.read(object));

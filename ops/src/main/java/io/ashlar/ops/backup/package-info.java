@@ -7,6 +7,7 @@
  *   <li>A part is a 128 MiB range of a volume, and a leaf is the block map of one part.
  *   <li>A frame is a stored chunk or map, and a pack is an object that holds many frames.
  *   <li>A root is the object that describes a backup and points to its top-level map.
+ *   <li>A hold is an object that keeps a backup from being deleted while a restore needs it.
  * </ul>
  *
  * <p>{@link io.ashlar.ops.backup.Backups} is the entry point. It delegates each command to one
