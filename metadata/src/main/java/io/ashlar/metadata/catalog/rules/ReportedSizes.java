@@ -1,0 +1,78 @@
+package io.ashlar.metadata.catalog.rules;
+
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.Usage;
+import io.ashlar.metadata.table.TablesView;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Estimates the space of mirrors from the servers' reports, which list only some of them. Not
+ * thread-safe.
+ */
+final class ReportedSizes {
+
+    private final TablesView tables;
+    private final Map<ServerId, ServerReport> reports;
+    private final Map<MirrorId, Long> listed = new HashMap<>();
+    private final Map<ServerId, Long> meanUnlisted = new HashMap<>();
+
+    ReportedSizes(TablesView tables, Map<ServerId, ServerReport> reports) {
+        this.tables = tables;
+        this.reports = reports;
+        for (ServerReport report : reports.values()) {
+            report.load()
+                    .mirrors()
+                    .forEach(size -> listed.put(size.mirror(), size.allocatedBytes()));
+        }
+    }
+
+    /** Returns the space that a mirror is known to take; 0 if no report lists it. */
+    long atLeast(MirrorId mirror) {
+        return listed.getOrDefault(mirror, 0L);
+    }
+
+    /**
+     * Returns the space of a complete copy of an extent, including the old versions that its
+     * snapshots keep; 0 if none of its servers has reported.
+     */
+    long ofCopy(ExtentRow row) {
+        return row.inSync().stream()
+                .flatMap(mirror -> Optional.ofNullable(listed.get(mirror)).stream())
+                .max(Long::compare)
+                .orElseGet(() -> estimate(row));
+    }
+
+    private long estimate(ExtentRow row) {
+        long mean =
+                row.inSync().stream()
+                        .map(mirror -> tables.locations().get(mirror).orElseThrow().server())
+                        .filter(reports::containsKey)
+                        .mapToLong(id -> meanUnlisted.computeIfAbsent(id, this::meanUnlistedOn))
+                        .min()
+                        .orElse(0);
+        return mean == 0
+                ? 0
+                : Math.min(
+                        mean,
+                        tables.volumes().get(row.volume()).orElseThrow().extentSize(row.index()));
+    }
+
+    private long meanUnlistedOn(ServerId server) {
+        ServerReport report = reports.getOrDefault(server, ServerReport.NONE);
+        long bytes = 0;
+        long mirrors = -report.load().mirrors().size();
+        for (ServerReport.DeviceSpace space : report.devices()) {
+            bytes += space.usedBytes();
+            mirrors += tables.usage().get(space.device()).orElse(Usage.NONE).mirrors();
+        }
+        for (var size : report.load().mirrors()) {
+            bytes -= size.allocatedBytes();
+        }
+        return Math.max(0, bytes) / Math.max(1, mirrors);
+    }
+}

@@ -1,0 +1,47 @@
+package io.ashlar.metadata.model;
+
+import io.ashlar.common.api.Internal;
+
+/**
+ * The levels of free space that limit background work on a device, from the highest to the lowest.
+ * The metadata leader and the servers use the same values.
+ *
+ * @param usableBytes the device's used and free space together
+ */
+@Internal
+public record SpaceLimits(long usableBytes) {
+
+    /** The levels do not grow beyond those of a device of this size. */
+    private static final long LARGEST_SCALE = 5L << 40;
+
+    /** The least headroom. A copy advances by up to 1 MiB at a time. */
+    private static final long MIN_HEADROOM = 2L << 20;
+
+    private static final long MAX_NEARLY_FULL = 16L << 30;
+
+    /**
+     * Returns the free space that must remain after work that is about to start. It exceeds the
+     * headroom, because sizes are estimates and clients keep writing.
+     */
+    public long startBytes() {
+        return Math.max(2 * MIN_HEADROOM, Math.min(usableBytes, LARGEST_SCALE) / 10);
+    }
+
+    /** Returns the free space that is left to clients: running work stops at this level. */
+    public long headroomBytes() {
+        return Math.max(MIN_HEADROOM, Math.min(usableBytes, LARGEST_SCALE) / 16);
+    }
+
+    /**
+     * Returns the free space at which the catch-up of a returning mirror stops, if the device holds
+     * snapshots. It may use the headroom, because it stores only what clients have written.
+     */
+    public long catchUpBytes() {
+        return nearlyFullBytes() + nearlyFullBytes() / 4;
+    }
+
+    /** Returns the free space below which scheduled snapshots are deleted. */
+    public long nearlyFullBytes() {
+        return Math.min(MAX_NEARLY_FULL, usableBytes / 32);
+    }
+}
