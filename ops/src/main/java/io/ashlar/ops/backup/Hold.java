@@ -21,7 +21,7 @@ public record Hold(
     public String description() {
         String holder = "backup '%s@%s' is held by %s".formatted(volume, backup, owner);
         return active
-                ? holder + ", which is running: wait until it ends"
+                ? holder + ", which still sends heartbeats: wait until it ends"
                 : "%s, which sends no heartbeats: finish or undo that, or run 'ashlar backup release %s'"
                         .formatted(holder, id);
     }

@@ -14,13 +14,19 @@ import io.ashlar.ops.action.Progress;
 import io.ashlar.ops.action.VolumeCreation;
 import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.Backups;
+import io.ashlar.ops.backup.Hold;
+import io.ashlar.ops.backup.PruneResult;
 import io.ashlar.ops.backup.Retention;
 import io.ashlar.ops.cli.session.Confirmation;
 import io.ashlar.ops.cli.session.CopyProgress;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cli.session.Warnings;
 import io.ashlar.ops.report.BackupCheckReport;
+import io.ashlar.ops.report.BackupHoldReport;
+import io.ashlar.ops.report.BackupListReport;
 import io.ashlar.ops.report.BackupPruneReport;
+import io.ashlar.ops.report.BackupReleaseReport;
+import io.ashlar.ops.report.BackupRetentionReport;
 import io.ashlar.ops.report.BackupTablesReport;
 import io.ashlar.ops.report.BackupsReport;
 import io.ashlar.ops.report.Report;
@@ -29,10 +35,12 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -108,7 +116,9 @@ final class BackupCommands {
                 session, store.location(), this::progress, warnings, err::println);
     }
 
-    @Command(name = "list", description = "Lists the backups of a volume, or all.")
+    @Command(
+            name = "list",
+            description = "Lists the backups of a volume, or all, and the holds on them.")
     void list(
             @Parameters(arity = "0..1", paramLabel = "VOLUME") Optional<String> volume,
             @Mixin StoreOptions store) {
@@ -125,10 +135,25 @@ final class BackupCommands {
                                         + volume.get()
                                         + "' in this store");
                     }
-                    return new BackupsReport(
-                            listing.backups().stream().map(BackupCommands::row).toList(),
-                            BackupChecks.unreadable(listing));
+                    return new BackupListReport(
+                            new BackupsReport(
+                                    listing.backups().stream().map(BackupCommands::row).toList(),
+                                    BackupChecks.unreadable(listing)),
+                            rows(backups.holds(volume)));
                 });
+    }
+
+    private static List<BackupHoldReport> rows(List<Hold> holds) {
+        return holds.stream()
+                .map(hold ->
+                        new BackupHoldReport(
+                                hold.id().toString(),
+                                hold.volume(),
+                                hold.backup(),
+                                hold.owner(),
+                                hold.since().truncatedTo(ChronoUnit.SECONDS).toString(),
+                                hold.active()))
+                .toList();
     }
 
     private static BackupsReport.Backup row(Backup b) {
@@ -288,7 +313,7 @@ final class BackupCommands {
     @Command(
             name = "prune",
             description =
-                    "Deletes the backups of a volume that no --keep option keeps, and frees their space.")
+                    "Deletes the backups of a volume that no --keep option keeps and that are not held, and frees their space.")
     void prune(
             @Parameters(paramLabel = "VOLUME") String volume,
             @Mixin RetentionOptions keep,
@@ -312,13 +337,16 @@ final class BackupCommands {
         run(
                 store,
                 backups -> {
-                    Backups.Pruned pruned =
-                            backups.prune(
+                    PruneResult result =
+                            backups.applyRetention(
                                     volume,
                                     retention,
                                     normalized(cluster).or(this::reachableCluster),
                                     dryRun);
-                    return new BackupPruneReport(volume, pruned.deleted(), pruned.bytes(), dryRun);
+                    Backups.Pruned pruned = result.pruned();
+                    return new BackupRetentionReport(
+                            new BackupPruneReport(volume, pruned.deleted(), pruned.bytes(), dryRun),
+                            rows(result.held()));
                 });
     }
 
@@ -372,6 +400,43 @@ final class BackupCommands {
                                     .orElseGet(() -> backups.deleteUnfinished(volume));
                     return new BackupPruneReport(volume, pruned.deleted(), pruned.bytes());
                 });
+    }
+
+    @Command(
+            name = "release",
+            description =
+                    "Releases the hold that a restore has on a backup, so that the backup can be deleted. The restore may then be impossible to finish.")
+    void release(
+            @Parameters(paramLabel = "HOLD", description = "The hold's id, from 'backup list'.")
+                    UUID id,
+            @Option(
+                            names = "--force",
+                            description =
+                                    "Releases the hold even if its owner still sends heartbeats.")
+                    boolean force,
+            @Mixin StoreOptions store) {
+        run(store, backups -> new BackupReleaseReport(rows(release(backups, id, force))));
+    }
+
+    private static List<Hold> release(Backups backups, UUID id, boolean force) {
+        List<Hold> holds =
+                backups.holds(Optional.empty()).stream()
+                        .filter(hold -> hold.id().equals(id))
+                        .toList();
+        if (holds.isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.NOT_FOUND,
+                    "there is no hold "
+                            + id
+                            + " in this store: 'ashlar backup list' shows the holds");
+        }
+        for (Hold hold : holds) {
+            if (hold.active() && !force) {
+                throw new StorageException(
+                        ErrorCode.IN_USE, hold.description() + ", or add --force");
+            }
+        }
+        return holds.stream().flatMap(hold -> backups.release(hold.volume(), id).stream()).toList();
     }
 
     @Command(

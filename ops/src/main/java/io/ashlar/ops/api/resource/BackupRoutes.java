@@ -20,7 +20,9 @@ import io.ashlar.ops.api.route.Page;
 import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.Backups;
+import io.ashlar.ops.backup.Hold;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -34,36 +36,59 @@ final class BackupRoutes {
 
     record BackupStore(String name) {}
 
+    record BackupHold(
+            String id,
+            @JsonPropertyDescription("What needs the backup, such as a restore.") String owner,
+            @JsonPropertyDescription("When the hold was stored.") String since,
+            @JsonPropertyDescription("Whether the owner still sends heartbeats.") boolean active) {
+
+        static List<BackupHold> on(String backup, List<Hold> holds) {
+            return holds.stream()
+                    .filter(hold -> hold.backup().equals(backup))
+                    .map(hold ->
+                            new BackupHold(
+                                    hold.id().toString(),
+                                    hold.owner(),
+                                    hold.since().truncatedTo(ChronoUnit.SECONDS).toString(),
+                                    hold.active()))
+                    .toList();
+        }
+    }
+
     record StoredBackup(
             String name,
             @JsonPropertyDescription(
-                            "Whether its description cannot be read. It then has no other fields.")
+                            "Whether its description cannot be read. It then has only a name and holds.")
                     boolean damaged,
             @JsonPropertyDescription("The time of its snapshot.") Optional<String> at,
             @JsonPropertyDescription("The size of the volume.") Optional<Long> size,
             @JsonPropertyDescription("The bytes that are not zeros.") Optional<Long> data,
             @JsonPropertyDescription(
                             "The id of the volume, which tells apart volumes that have had one name.")
-                    Optional<Long> volumeId) {
+                    Optional<Long> volumeId,
+            @JsonPropertyDescription("While a backup has a hold, it is neither pruned nor deleted.")
+                    List<BackupHold> holds) {
 
-        static StoredBackup of(Backup backup) {
+        static StoredBackup of(Backup backup, List<Hold> holds) {
             return new StoredBackup(
                     backup.name(),
                     false,
                     Optional.of(Instant.ofEpochMilli(backup.atMillis()).toString()),
                     Optional.of(backup.size()),
                     Optional.of(backup.data()),
-                    Optional.of(backup.volumeId()));
+                    Optional.of(backup.volumeId()),
+                    BackupHold.on(backup.name(), holds));
         }
 
-        static StoredBackup of(Backups.Unreadable root) {
+        static StoredBackup of(Backups.Unreadable root, List<Hold> holds) {
             return new StoredBackup(
                     root.name(),
                     true,
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
-                    Optional.empty());
+                    Optional.empty(),
+                    BackupHold.on(root.name(), holds));
         }
     }
 
@@ -121,7 +146,7 @@ final class BackupRoutes {
                                 "DELETE " + ONE,
                                 "deleteBackup",
                                 CHANGE_VOLUMES,
-                                "Deletes a backup, and frees its space.")
+                                "Deletes a backup, and frees its space. The job fails if the backup is held.")
                         .answers(202, Job.class, this::delete),
                 Route.of(
                                 "POST " + ONE + "/verify",
@@ -146,14 +171,17 @@ final class BackupRoutes {
     }
 
     private Page<StoredBackup> list(Call call) {
-        Backups.Listing found =
-                store(call).use(_ -> {}, backups -> backups.listing(Optional.of(call.volume())));
-        List<StoredBackup> all =
-                Stream.concat(
-                                found.backups().stream().map(StoredBackup::of),
-                                found.unreadable().stream().map(StoredBackup::of))
-                        .toList();
+        List<StoredBackup> all = store(call).use(_ -> {}, backups -> list(backups, call.volume()));
         return call.paging().of(all, StoredBackup::name);
+    }
+
+    private static List<StoredBackup> list(Backups backups, String volume) {
+        Backups.Listing found = backups.listing(Optional.of(volume));
+        List<Hold> holds = backups.holds(Optional.of(volume));
+        return Stream.concat(
+                        found.backups().stream().map(one -> StoredBackup.of(one, holds)),
+                        found.unreadable().stream().map(one -> StoredBackup.of(one, holds)))
+                .toList();
     }
 
     /** Starts a job on the request's store. Each attempt takes over the lock of earlier ones. */

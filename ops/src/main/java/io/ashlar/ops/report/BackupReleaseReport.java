@@ -1,0 +1,18 @@
+package io.ashlar.ops.report;
+
+import io.ashlar.common.api.Internal;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The holds that {@code ashlar backup release} has removed. */
+@Internal
+public record BackupReleaseReport(List<BackupHoldReport> released) implements Report {
+    @Override
+    public String text() {
+        return released.stream()
+                .map(hold ->
+                        "released backup '%s@%s', which was held by %s"
+                                .formatted(hold.volume(), hold.backup(), hold.owner()))
+                .collect(Collectors.joining("\n"));
+    }
+}
