@@ -3,6 +3,7 @@ package io.ashlar.dataplane.forward;
 import io.ashlar.common.api.Internal;
 import io.ashlar.dataplane.message.PathStatus;
 import io.ashlar.dataplane.volume.AttachedVolume;
+import io.ashlar.dataplane.volume.HostIdentity;
 import io.ashlar.dataplane.volume.HostLosses;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.UUID;
@@ -37,7 +39,10 @@ public final class ClaimTable {
     private final EventLoop loop;
     private final Consumer<Runnable> settle;
     private final int maxPaths;
+
+    /** Each host, under every {@linkplain HostIdentity#keys key} of its paths. */
     private final Map<UUID, Host> hosts = new HashMap<>();
+
     private final Set<Long> valid = new HashSet<>();
     private int pathCount;
     private long lastClaim;
@@ -75,12 +80,22 @@ public final class ClaimTable {
 
     /** Returns the number of hosts that have a path. */
     int hosts() {
-        return hosts.size();
+        return Set.copyOf(hosts.values()).size();
+    }
+
+    /**
+     * Returns the host that has one of these keys, or a new one. During an upgrade, the keys can
+     * show that two hosts are the same.
+     */
+    private Host hostWith(List<UUID> keys) {
+        List<Host> known =
+                keys.stream().map(hosts::get).filter(Objects::nonNull).distinct().toList();
+        Host host = known.isEmpty() ? new Host() : known.getFirst();
+        known.stream().skip(1).forEach(host::absorb);
+        return host;
     }
 
     private final class Host {
-
-        private final UUID id;
 
         /** In the order of their registration. */
         private final List<Path> paths = new ArrayList<>();
@@ -99,16 +114,29 @@ public final class ClaimTable {
 
         private HostLosses losses = HostLosses.NONE;
 
-        Host(UUID id) {
-            this.id = id;
-        }
-
         void add(Path path, boolean claimIfFree) {
-            paths.add(path);
+            include(path);
             if (claimIfFree && owner == null) {
                 grant(reserveFor(path));
             }
-            publish();
+            serveNext();
+        }
+
+        private void include(Path path) {
+            paths.add(path);
+            path.host = this;
+            path.keys.forEach(key -> hosts.put(key, this));
+        }
+
+        /** Takes over another host's paths. Its claim becomes void, and its requests stay. */
+        void absorb(Host other) {
+            if (other.owner != null && !valid.contains(other.claim)) {
+                waiting.add(other.owner);
+            }
+            other.release();
+            waiting.addAll(other.waiting);
+            other.paths.forEach(this::include);
+            losses = losses.merge(other.losses);
         }
 
         void remove(Path path) {
@@ -117,8 +145,10 @@ public final class ClaimTable {
             if (path.equals(owner)) {
                 release();
             }
-            if (paths.isEmpty()) {
-                hosts.remove(id);
+            for (UUID key : path.keys) {
+                if (paths.stream().noneMatch(other -> other.keys.contains(key))) {
+                    hosts.remove(key);
+                }
             }
             serveNext();
         }
@@ -199,6 +229,7 @@ public final class ClaimTable {
         /** Present while the path is registered. */
         private @Nullable Host host;
 
+        private List<UUID> keys = List.of();
         private @Nullable PathStatus reported;
 
         Path(PathRegistry.Listener listener, boolean local) {
@@ -207,15 +238,16 @@ public final class ClaimTable {
         }
 
         @Override
-        public void register(UUID id, boolean claimIfFree, HostLosses losses) {
+        public void register(HostIdentity identity, boolean claimIfFree, HostLosses losses) {
             if (pathCount >= maxPaths) {
                 listener.refused();
                 return;
             }
             pathCount++;
-            host = hosts.computeIfAbsent(id, Host::new);
-            host.losses = host.losses.merge(losses);
-            host.add(this, claimIfFree);
+            keys = identity.keys();
+            Host found = hostWith(keys);
+            found.losses = found.losses.merge(losses);
+            found.add(this, claimIfFree);
         }
 
         @Override

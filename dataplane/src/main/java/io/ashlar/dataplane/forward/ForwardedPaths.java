@@ -3,10 +3,10 @@ package io.ashlar.dataplane.forward;
 import io.ashlar.dataplane.message.ForwardRequest;
 import io.ashlar.dataplane.message.PathStatus;
 import io.ashlar.dataplane.volume.AttachedVolume;
+import io.ashlar.dataplane.volume.HostIdentity;
 import io.ashlar.dataplane.volume.HostLosses;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
@@ -64,7 +64,7 @@ final class ForwardedPaths {
         }
 
         @Override
-        public void register(UUID host, boolean claimIfFree, HostLosses losses) {
+        public void register(HostIdentity host, boolean claimIfFree, HostLosses losses) {
             listeners.put(number, listener);
             send.accept(new ForwardRequest.AddPath(number, host, claimIfFree, losses));
         }

@@ -3,8 +3,8 @@ package io.ashlar.dataplane.forward;
 import io.ashlar.common.api.Internal;
 import io.ashlar.dataplane.message.PathStatus;
 import io.ashlar.dataplane.volume.AttachedVolume;
+import io.ashlar.dataplane.volume.HostIdentity;
 import io.ashlar.dataplane.volume.HostLosses;
-import java.util.UUID;
 
 /**
  * One route's access to the lease holder's {@link ClaimTable}. Calls take effect in order. Runs on
@@ -31,7 +31,7 @@ public interface PathRegistry {
          *
          * @param claimIfFree whether the path gets the host's claim at once if no path has it
          */
-        void register(UUID host, boolean claimIfFree, HostLosses losses);
+        void register(HostIdentity host, boolean claimIfFree, HostLosses losses);
 
         /** Requests the host's claim. The grant is a status with a new claim number. */
         void claim();

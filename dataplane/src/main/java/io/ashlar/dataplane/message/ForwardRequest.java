@@ -1,8 +1,8 @@
 package io.ashlar.dataplane.message;
 
 import io.ashlar.common.api.Internal;
+import io.ashlar.dataplane.volume.HostIdentity;
 import io.ashlar.dataplane.volume.HostLosses;
-import java.util.UUID;
 
 /**
  * A request that a server sends to a volume's lease holder on behalf of its own clients. An {@code
@@ -63,7 +63,7 @@ public sealed interface ForwardRequest {
      * @param claimIfFree whether the path gets the host's claim at once if no path has it
      */
     @Internal
-    record AddPath(long path, UUID host, boolean claimIfFree, HostLosses losses)
+    record AddPath(long path, HostIdentity host, boolean claimIfFree, HostLosses losses)
             implements ForwardRequest {}
 
     /** Removes a path, and releases its claim. */

@@ -6,12 +6,12 @@ import io.ashlar.dataplane.front.Timeout;
 import io.ashlar.dataplane.nvme.protocol.AnaState;
 import io.ashlar.dataplane.nvme.protocol.Connect;
 import io.ashlar.dataplane.volume.AttachedVolume;
+import io.ashlar.dataplane.volume.HostIdentity;
 import io.ashlar.dataplane.volume.HostPath;
 import io.ashlar.dataplane.volume.PathLosses;
 import io.ashlar.dataplane.volume.Reply;
 import io.netty.channel.EventLoop;
 import java.util.Optional;
-import java.util.UUID;
 
 /**
  * Keeps a controller attached to its volume. When the attachment is lost or has no route for too
@@ -213,8 +213,8 @@ final class PathAttachment {
         }
 
         @Override
-        public UUID host() {
-            return connect.host();
+        public HostIdentity host() {
+            return new HostIdentity(connect.hostDigest(), Optional.of(connect.hostNqnDigest()));
         }
 
         @Override

@@ -1,7 +1,6 @@
 package io.ashlar.dataplane.volume;
 
 import io.ashlar.common.api.Internal;
-import java.util.UUID;
 
 /**
  * One of the paths through which a multipath host reaches a volume. A front end implements it, and
@@ -20,8 +19,8 @@ public interface HostPath {
         NO_ROUTE
     }
 
-    /** Returns the identity of the host. All paths of a host have the same one. */
-    UUID host();
+    /** Returns the identity of the host. */
+    HostIdentity host();
 
     /**
      * Returns whether the host cannot have sent any I/O on this path yet. Only such a path may get

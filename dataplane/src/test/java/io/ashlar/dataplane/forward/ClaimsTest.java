@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.message.Timing;
 import io.ashlar.dataplane.volume.Done;
+import io.ashlar.dataplane.volume.HostIdentity;
 import io.ashlar.dataplane.volume.PathLosses;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the paths of multipath hosts, on the lease holder and on a forwarding server. */
 class ClaimsTest {
 
-    private static final UUID HOST = new UUID(1, 1);
+    private static final HostIdentity HOST = host(1, 1);
     private static final long TERM = ClaimTable.MINIMUM_TERM.toMillis();
     private static final long GRACE = TimeUnit.NANOSECONDS.toMillis(Timing.LOSS_GRACE);
 
@@ -31,14 +32,19 @@ class ClaimsTest {
         pair.freezeTime();
     }
 
+    private static HostIdentity host(int name, int id) {
+        return new HostIdentity(new UUID(name, id), Optional.of(new UUID(-1, name)));
+    }
+
     private ManualPath local() {
         return local(HOST, true);
     }
 
-    private ManualPath local(UUID host, boolean isNew) {
+    private ManualPath local(HostIdentity host, boolean isNew) {
         return arrive((_, reply) -> reply.done(pair.route(true)), host, isNew);
     }
 
+    /** The link uses an earlier wire version, so the lease holder gets no name for this path. */
     private ManualPath remote() {
         return arrive(
                 (_, reply) -> pair.forwarder.open(Pair.VOLUME, "v", Pair.HOLDER, reply),
@@ -46,12 +52,12 @@ class ClaimsTest {
                 true);
     }
 
-    private ManualPath arrive(FailoverVolume.Guide guide, UUID host, boolean isNew) {
+    private ManualPath arrive(FailoverVolume.Guide guide, HostIdentity host, boolean isNew) {
         return arrive(guide, host, isNew, new PathLosses());
     }
 
     private ManualPath arrive(
-            FailoverVolume.Guide guide, UUID host, boolean isNew, PathLosses losses) {
+            FailoverVolume.Guide guide, HostIdentity host, boolean isNew, PathLosses losses) {
         Pair.Got<Route> route = new Pair.Got<>();
         guide.find(Optional.empty(), route);
         settle();
@@ -100,7 +106,7 @@ class ClaimsTest {
 
     @Test
     void theFirstPathOfEachHostWritesWithoutAChallengeAfterARollCall() {
-        for (ManualPath path : List.of(remote(), local(new UUID(2, 2), true))) {
+        for (ManualPath path : List.of(remote(), local(host(2, 2), true))) {
             assertDone(path.arrival);
             Pair.Got<Done> write = path.write(1);
             settle();
@@ -108,6 +114,58 @@ class ClaimsTest {
             assertEquals(0, path.challenges);
         }
         assertEquals(2, pair.looks);
+    }
+
+    @Test
+    void pathsWithOneNameShareAClaimWhateverTheirIds() {
+        ManualPath old = local(host(1, 1), true);
+        ManualPath next = local(host(1, 2), true);
+        next.write(2);
+        takeClaim(next);
+
+        old.write(1);
+        pair.passTime(TERM);
+        settle();
+
+        assertEquals(2, pair.content[0]);
+        assertEquals(1, old.challenges);
+    }
+
+    @Test
+    void aPathWithBothKeysJoinsAHostKnownByNameAndOneKnownById() {
+        ManualPath beforeReboot = local(host(1, 2), true);
+        ManualPath withoutName = remote();
+        assertEquals(2, pair.claims.hosts());
+        ManualPath next = local();
+        assertEquals(1, pair.claims.hosts());
+        next.write(2);
+        takeClaim(next);
+
+        beforeReboot.write(1);
+        withoutName.write(1);
+        settle();
+
+        assertEquals(2, pair.content[0]);
+        List.of(beforeReboot, withoutName, next).forEach(path -> path.volume.detach());
+        settle();
+        assertEquals(0, pair.claims.hosts());
+    }
+
+    @Test
+    void aClaimThatIsBeingGrantedWhenHostsAreJoinedIsGrantedAgain() {
+        remote();
+        ManualPath waiting = local(host(1, 2), false);
+        List<Runnable> settling = new ArrayList<>();
+        pair.settling = settling::add;
+        Pair.Got<Done> write = waiting.write(1);
+        local();
+        pair.passTime(TERM);
+
+        settling.forEach(Runnable::run);
+        waiting.answer();
+        settle();
+
+        assertDone(write);
     }
 
     @Test
@@ -324,7 +382,7 @@ class ClaimsTest {
     void theHolderRefusesPathsBeyondItsLimit() {
         List<ManualPath> paths = new ArrayList<>();
         for (int i = 0; i < Pair.MAX_PATHS; i++) {
-            paths.add(local(new UUID(3, i), true));
+            paths.add(local(host(3, i), true));
         }
         assertFailed(ErrorCode.UNAVAILABLE, remote().arrival);
         assertFailed(ErrorCode.UNAVAILABLE, local().arrival);

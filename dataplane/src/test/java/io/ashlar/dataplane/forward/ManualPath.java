@@ -1,12 +1,12 @@
 package io.ashlar.dataplane.forward;
 
 import io.ashlar.dataplane.volume.Done;
+import io.ashlar.dataplane.volume.HostIdentity;
 import io.ashlar.dataplane.volume.HostPath;
 import io.ashlar.dataplane.volume.PathLosses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 
 /** A host's path with its attachment. It answers a challenge only on command. */
 final class ManualPath implements HostPath {
@@ -14,13 +14,13 @@ final class ManualPath implements HostPath {
     final FailoverVolume volume;
     final List<State> states = new ArrayList<>();
     final Pair.Got<Done> arrival = new Pair.Got<>();
-    private final UUID host;
+    private final HostIdentity host;
     private final boolean isNew;
     private final PathLosses losses;
     private Optional<Runnable> challenge = Optional.empty();
     int challenges;
 
-    ManualPath(FailoverVolume volume, UUID host, boolean isNew, PathLosses losses) {
+    ManualPath(FailoverVolume volume, HostIdentity host, boolean isNew, PathLosses losses) {
         this.losses = losses;
         this.volume = volume;
         this.host = host;
@@ -28,7 +28,7 @@ final class ManualPath implements HostPath {
     }
 
     @Override
-    public UUID host() {
+    public HostIdentity host() {
         return host;
     }
 

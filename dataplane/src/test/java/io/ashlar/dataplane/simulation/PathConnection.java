@@ -2,9 +2,11 @@ package io.ashlar.dataplane.simulation;
 
 import io.ashlar.dataplane.forward.FailoverVolume;
 import io.ashlar.dataplane.volume.Done;
+import io.ashlar.dataplane.volume.HostIdentity;
 import io.ashlar.dataplane.volume.HostPath;
 import io.ashlar.dataplane.volume.PathLosses;
 import io.ashlar.dataplane.volume.Reply;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -88,8 +90,8 @@ final class PathConnection extends ClientConnection implements HostPath {
     }
 
     @Override
-    public UUID host() {
-        return new UUID(0, host.number());
+    public HostIdentity host() {
+        return new HostIdentity(new UUID(0, host.number()), Optional.empty());
     }
 
     @Override

@@ -193,12 +193,27 @@ class NvmeIT {
         }
     }
 
+    @Test
+    void aLateWriteIsFencedIfEachPathHasAnotherHostId() throws IOException {
+        String subsystem = create("unstable");
+        try (HoldingRelay relay = new HoldingRelay(cluster.nvme("server-1"));
+                MultipathHost first = new MultipathHost(options("unstable"), subsystem);
+                MultipathHost second = new MultipathHost(options("unstable"), subsystem)) {
+            Controller delayed = first.connect(relay.address());
+            second.connect(cluster.nvme("server-2"));
+            first.write(0, block(1));
+
+            assertArrayEquals(block(3), afterLateWrite(relay, delayed, second));
+        }
+    }
+
     /** Shows that the relay does deliver a late write: claims order only the paths of one host. */
     @Test
     void aLateWriteOfAnotherHostTakesEffect() throws IOException {
         String subsystem = create("unfenced");
+        submit(new Command.PublishVolume("unfenced", nqn("other"), false, /* shared= */ true));
         try (HoldingRelay relay = new HoldingRelay(cluster.nvme("server-1"));
-                MultipathHost other = new MultipathHost(options("unfenced"), subsystem);
+                MultipathHost other = new MultipathHost(options("other"), subsystem);
                 MultipathHost host = new MultipathHost(options("unfenced"), subsystem)) {
             Controller delayed = other.connect(relay.address());
             host.connect(cluster.nvme("server-2"));

@@ -5,7 +5,9 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.message.ForwardRequest;
 import io.ashlar.dataplane.message.RaggedBytes;
 import io.ashlar.dataplane.message.ToHolder;
+import io.ashlar.dataplane.volume.HostIdentity;
 import io.ashlar.dataplane.volume.HostLosses;
+import java.util.Optional;
 import java.util.UUID;
 
 /** Encodes and decodes forwarded client requests (wire.md, "Forwarding"). */
@@ -25,9 +27,12 @@ final class ForwardRequestCodec {
             }
             case ForwardRequest.AddPath add -> {
                 LabelCodec.putUuid(
-                        begin(out, to, FrameType.FORWARD_ADD_PATH, add.path()), add.host());
+                        begin(out, to, FrameType.FORWARD_ADD_PATH, add.path()), add.host().id());
                 out.i64(add.losses().due()).i64(add.losses().told());
                 out.u8(add.claimIfFree() ? 1 : 0).zeros(7);
+                if (out.version() >= WireCodec.HOST_NAME_VERSION) {
+                    add.host().name().ifPresent(name -> LabelCodec.putUuid(out, name));
+                }
             }
             case ForwardRequest.RemovePath(long path) ->
                     begin(out, to, FrameType.FORWARD_REMOVE_PATH, path);
@@ -108,11 +113,13 @@ final class ForwardRequestCodec {
     }
 
     private static ForwardRequest takeAddPath(long path, BodyReader body) {
-        UUID host = LabelCodec.takeUuid(body);
+        UUID id = LabelCodec.takeUuid(body);
         HostLosses losses = new HostLosses(body.i64(), body.i64());
         boolean claimIfFree = body.bool();
         body.zeros(7);
-        return new ForwardRequest.AddPath(path, host, claimIfFree, losses);
+        Optional<UUID> name =
+                body.hasMore() ? Optional.of(LabelCodec.takeUuid(body)) : Optional.empty();
+        return new ForwardRequest.AddPath(path, new HostIdentity(id, name), claimIfFree, losses);
     }
 
     private static ForwardRequest takeRead(long id, BodyReader body) {

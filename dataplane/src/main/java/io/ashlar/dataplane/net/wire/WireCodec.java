@@ -22,7 +22,7 @@ import java.util.function.BiFunction;
 public final class WireCodec {
 
     /** The newest wire version, which two servers of this release use. */
-    public static final int VERSION = 6;
+    public static final int VERSION = 7;
 
     /**
      * The oldest supported wire version. Its messages have the same encoding in all later versions.
@@ -43,6 +43,9 @@ public final class WireCodec {
 
     /** The first version with the paths and claims of multipath hosts. */
     public static final int CLAIM_VERSION = 6;
+
+    /** The first version that identifies a multipath host by its name alone. */
+    static final int HOST_NAME_VERSION = 7;
 
     /** The most blocks that one message carries or asks to read (1 MiB). */
     public static final int MAX_BLOCKS = 256;

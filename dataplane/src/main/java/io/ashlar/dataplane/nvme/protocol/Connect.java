@@ -114,8 +114,13 @@ public record Connect(
         return subsystemNqn.equals(Nqn.DISCOVERY);
     }
 
-    /** Returns an identity that is equal for two commands if they have the same NQN and host id. */
-    public UUID host() {
+    /** Returns a digest of the host's id and NQN. Servers of all releases must agree on it. */
+    public UUID hostDigest() {
         return UUID.nameUUIDFromBytes((hostId + hostNqn).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns a digest of the host's NQN. Servers of all releases must agree on it. */
+    public UUID hostNqnDigest() {
+        return UUID.nameUUIDFromBytes(hostNqn.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -59,6 +59,18 @@ class GoldenFramesTest {
     }
 
     @Test
+    void aServerOfVersion6GetsAPathWithoutTheHostsName() {
+        Golden before = GoldenMessages.of(6).getFirst();
+        Golden named =
+                GoldenMessages.of(7).stream()
+                        .filter(one -> one.name().equals("forward-add-path-named"))
+                        .findFirst()
+                        .orElseThrow();
+
+        assertEquals(hex(golden(before)), hex(Frames.of(6, named.content(), FrameType.HELLO)));
+    }
+
+    @Test
     void goldenFramesAreReadWhereverTheStreamIsCut() {
         everything().forEach(GoldenFramesTest::readsAtEveryCut);
     }

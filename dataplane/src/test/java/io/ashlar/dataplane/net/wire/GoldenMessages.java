@@ -34,6 +34,7 @@ import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.Roster;
 import io.ashlar.dataplane.volume.Admission;
 import io.ashlar.dataplane.volume.Allocation;
+import io.ashlar.dataplane.volume.HostIdentity;
 import io.ashlar.dataplane.volume.HostLosses;
 import io.ashlar.metadata.model.EpochStart;
 import java.util.LinkedHashMap;
@@ -149,14 +150,25 @@ final class GoldenMessages {
                                     "fence-clone-cut",
                                     LINEAGE.withOriginCut(4, new Position(5, 6))));
             case 6 -> claims();
+            case 7 ->
+                    List.of(
+                            new Golden(
+                                    7,
+                                    "forward-add-path-named",
+                                    to(addPath(Optional.of(new UUID(74, 75))))));
             default -> throw new IllegalArgumentException("no version " + version);
         };
+    }
+
+    private static ForwardRequest addPath(Optional<UUID> name) {
+        HostIdentity host = new HostIdentity(new UUID(64, 65), name);
+        return new ForwardRequest.AddPath(63, host, true, new HostLosses(62, 61));
     }
 
     private static List<Golden> claims() {
         HostLosses losses = new HostLosses(62, 61);
         Map<String, Object> all = new LinkedHashMap<>();
-        all.put("add-path", to(new ForwardRequest.AddPath(63, new UUID(64, 65), true, losses)));
+        all.put("add-path", to(addPath(Optional.empty())));
         all.put("remove-path", to(new ForwardRequest.RemovePath(66)));
         all.put("claim", to(new ForwardRequest.Claim(67)));
         all.put("loss-told", to(new ForwardRequest.LossTold(68, 69)));

@@ -33,6 +33,7 @@ import io.ashlar.dataplane.message.ToPeer;
 import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.Roster;
 import io.ashlar.dataplane.volume.Allocation;
+import io.ashlar.dataplane.volume.HostIdentity;
 import io.ashlar.dataplane.volume.HostLosses;
 import io.ashlar.metadata.model.EpochStart;
 import java.util.ArrayList;
@@ -96,7 +97,9 @@ public final class RandomMessages {
                 to(
                         new ForwardRequest.AddPath(
                                 number(),
-                                new UUID(random.nextLong(), random.nextLong()),
+                                new HostIdentity(
+                                        new UUID(random.nextLong(), random.nextLong()),
+                                        Optional.empty()),
                                 random.nextBoolean(),
                                 new HostLosses(number(), number()))),
                 to(new ForwardRequest.RemovePath(number())),
