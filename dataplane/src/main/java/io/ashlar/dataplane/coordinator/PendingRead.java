@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -203,11 +204,15 @@ final class PendingRead {
         }
     }
 
-    void fail(ErrorCode code, String message) {
-        if (blocksReply != null) {
-            blocksReply.failed(code, message);
+    /** Replaces a read that met damage by reads of its halves. Fails it if it cannot be split. */
+    void splitOrFail(Consumer<PendingRead> submit, String message) {
+        if (blocksReply != null && range.count() > 1) {
+            ScatterGather.inHalves(
+                    range, (half, reply) -> submit.accept(ofBlocks(half, reply)), blocksReply);
+        } else if (blocksReply != null) {
+            blocksReply.failed(ErrorCode.CORRUPT, message);
         } else if (kindsReply != null) {
-            kindsReply.failed(code, message);
+            kindsReply.failed(ErrorCode.CORRUPT, message);
         }
     }
 }

@@ -177,7 +177,7 @@ final class Reads {
             recall(read);
             waiting.remove(read);
             if (code == ErrorCode.CORRUPT) {
-                read.fail(code, message);
+                read.splitOrFail(Reads.this::submit, message); // the clone may not need the block
             } else {
                 waiting.add(read); // retry until the origin is available
             }
@@ -206,8 +206,8 @@ final class Reads {
         if (source.isEmpty()) {
             read.unsent();
             if (read.triedAll(state.row().inSync())) {
-                read.fail(
-                        ErrorCode.CORRUPT,
+                read.splitOrFail(
+                        this::submit,
                         "blocks "
                                 + read.range()
                                 + " of extent "

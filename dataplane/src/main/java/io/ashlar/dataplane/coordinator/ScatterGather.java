@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.coordinator;
 
+import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.dataplane.volume.Reply;
@@ -27,17 +28,46 @@ final class ScatterGather {
             part.ask(pieces.getFirst(), reply);
             return;
         }
-        byte[] bytes = new byte[count << Blocks.SHIFT];
-        int[] checksums = new int[count];
+        Payload whole = allocate(count);
         gather(
                 pieces,
                 part,
-                (piece, got) -> {
-                    int at = (int) piece.at();
-                    System.arraycopy(got.bytes(), 0, bytes, at << Blocks.SHIFT, got.bytes().length);
-                    System.arraycopy(got.checksums(), 0, checksums, at, got.blocks());
+                (piece, got) -> copy(got, whole, (int) piece.at()),
+                new Together<>(pieces.size(), whole, reply));
+    }
+
+    /**
+     * Reads a range of at least two blocks in halves, after no single mirror could supply all of
+     * it: the mirrors may be damaged in different blocks. The second half is read after the first,
+     * so that a block without any good copy ends the search at once.
+     */
+    static void inHalves(
+            BlockRange range, BiConsumer<BlockRange, Reply<Payload>> read, Reply<Payload> reply) {
+        int half = range.count() / 2;
+        BlockRange second = new BlockRange(range.first() + half, range.count() - half);
+        read.accept(
+                new BlockRange(range.first(), half),
+                Reply.then(head -> read.accept(second, appendedTo(head, reply)), reply));
+    }
+
+    private static Reply<Payload> appendedTo(Payload head, Reply<Payload> reply) {
+        return Reply.then(
+                tail -> {
+                    Payload whole = allocate(head.blocks() + tail.blocks());
+                    copy(head, whole, 0);
+                    copy(tail, whole, head.blocks());
+                    reply.done(whole);
                 },
-                new Together<>(pieces.size(), new Payload(bytes, checksums), reply));
+                reply);
+    }
+
+    private static Payload allocate(int count) {
+        return new Payload(new byte[count << Blocks.SHIFT], new int[count]);
+    }
+
+    private static void copy(Payload part, Payload whole, int at) {
+        System.arraycopy(part.bytes(), 0, whole.bytes(), at << Blocks.SHIFT, part.bytes().length);
+        System.arraycopy(part.checksums(), 0, whole.checksums(), at, part.blocks());
     }
 
     /** Gathers the block status of {@code count} blocks. */

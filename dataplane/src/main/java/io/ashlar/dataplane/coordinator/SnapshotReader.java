@@ -114,13 +114,14 @@ public final class SnapshotReader implements BlockSource {
         private @Nullable MirrorId at;
 
         Query(
-                Layout.Piece piece,
+                int extent,
+                BlockRange range,
                 @Nullable Reply<Payload> blocks,
                 @Nullable Reply<byte[]> kinds,
                 OptionalLong after,
                 long since) {
-            this.extent = piece.extent();
-            this.range = piece.range();
+            this.extent = extent;
+            this.range = range;
             this.blocks = blocks;
             this.kinds = kinds;
             this.after = after;
@@ -165,11 +166,14 @@ public final class SnapshotReader implements BlockSource {
         ScatterGather.blocks(
                 layout.split(first, withinSnapshot, Blocks.PER_PAGE),
                 withinSnapshot,
-                (piece, part) ->
-                        ask(new Query(piece, part, null, OptionalLong.empty(), port.now())),
+                (piece, part) -> readBlocks(piece.extent(), piece.range(), part),
                 withinSnapshot == count
                         ? reply
                         : Reply.then(found -> reply.done(found.extended(count)), reply));
+    }
+
+    private void readBlocks(int extent, BlockRange range, Reply<Payload> reply) {
+        ask(new Query(extent, range, reply, null, OptionalLong.empty(), port.now()));
     }
 
     @Override
@@ -223,7 +227,7 @@ public final class SnapshotReader implements BlockSource {
     }
 
     private void kinds(Layout.Piece piece, OptionalLong after, Reply<byte[]> reply) {
-        ask(new Query(piece, null, reply, after, port.now()));
+        ask(new Query(piece.extent(), piece.range(), null, reply, after, port.now()));
     }
 
     private void survey(
@@ -251,6 +255,14 @@ public final class SnapshotReader implements BlockSource {
         }
         uncount(query);
         ExtentRow extent = view.extents().get(query.extent);
+        if (query.blocks != null && query.range.count() > 1 && damagedOnAllInSync(query, extent)) {
+            end(query);
+            ScatterGather.inHalves(
+                    query.range,
+                    (half, reply) -> readBlocks(query.extent, half, reply),
+                    query.blocks);
+            return;
+        }
         if (query.bad.containsAll(extent.mirrors())) {
             if (query.kinds != null && snapshot.origin().isEmpty()) {
                 byte[] data = new byte[query.range.count()];
@@ -282,6 +294,11 @@ public final class SnapshotReader implements BlockSource {
         asked.put(id, query);
         MirrorRequest request = query.request(id, cut(query.extent));
         port.send(source.get().server(), new ToMirror(source.get().mirror(), 0, number, request));
+    }
+
+    /** Other mirrors are not awaited, because they may be down or lack the snapshot. */
+    private static boolean damagedOnAllInSync(Query query, ExtentRow extent) {
+        return !query.bad.isEmpty() && query.bad.containsAll(extent.inSync());
     }
 
     /**

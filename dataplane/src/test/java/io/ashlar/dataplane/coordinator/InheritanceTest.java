@@ -17,6 +17,7 @@ import io.ashlar.dataplane.volume.Reply;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** A clone reads from its origin the blocks that it has never changed. */
@@ -27,10 +28,11 @@ final class InheritanceTest implements BlockSource {
 
     private final CoordinatorFixture fixture = CoordinatorFixture.cloneOf(this);
     private boolean corrupt;
+    private BlockSet lost = blocks();
 
     @Override
     public void read(long first, int count, Reply<Payload> reply) {
-        if (corrupt) {
+        if (corrupt || LongStream.range(first, first + count).anyMatch(lost::contains)) {
             reply.failed(ErrorCode.CORRUPT, "no mirror can read it");
         } else {
             reply.done(filled(count, INHERITED));
@@ -88,6 +90,20 @@ final class InheritanceTest implements BlockSource {
         lists(B, blocks());
         fixture.pass(25);
         assertEquals("7", told(answer));
+    }
+
+    @Test
+    void aLostBlockOfTheOriginDoesNotFailAReadOnceTheCloneHasOverwrittenIt() {
+        fixture.pass(25);
+        lists(A, blocks(new BlockRange(1, 1)));
+        lists(B, blocks(new BlockRange(1, 1)));
+        lost = blocks(new BlockRange(1, 1));
+
+        List<Payload> answer = fixture.read(0, 3);
+        var own = (MirrorRequest.Read) fixture.taken(A).getLast();
+        fixture.reply(A, new MirrorReply.Blocks(own.id(), filled(own.range().count(), OWN)));
+
+        assertEquals("797", told(answer));
     }
 
     @Test

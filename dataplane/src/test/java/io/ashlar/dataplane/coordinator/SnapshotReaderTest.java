@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.crypt.BlockCipher;
@@ -200,6 +201,35 @@ final class SnapshotReaderTest implements SnapshotReader.Port {
         assertEquals(STALE, last().mirror());
         answer(new MirrorReply.Blocks(id(), Payload.zeros(1)));
         assertArrayEquals(new byte[1], read);
+    }
+
+    @Test
+    void aRangeThatIsDamagedInDifferentBlocksOnEachMirrorIsAssembled() {
+        down.add(server(STALE));
+        Payload content = DamagedReadsTest.numbered(5);
+        read(0, content.bytes().length);
+        answerWithDamage(content, Map.of(LOCAL, 3L, AWAY, 4L));
+        assertArrayEquals(content.bytes(), read);
+    }
+
+    @Test
+    void aRangeWithABlockThatIsDamagedOnAllMirrorsFails() {
+        Payload content = DamagedReadsTest.numbered(5);
+        read(0, content.bytes().length);
+        answerWithDamage(content, Map.of(LOCAL, 3L, AWAY, 3L, STALE, 3L));
+        assertEquals(ErrorCode.CORRUPT, failure);
+        assertTrue(reader.idle());
+    }
+
+    private void answerWithDamage(Payload content, Map<MirrorId, Long> damaged) {
+        for (int answered = 0; answered < sent.size(); answered++) {
+            BlockRange range = ((MirrorRequest.ReadAsOf) last().request()).range();
+            answer(
+                    range.overlaps(new BlockRange(damaged.getOrDefault(last().mirror(), 99L), 1))
+                            ? new MirrorReply.Absent(id(), ErrorCode.CORRUPT, "damaged")
+                            : new MirrorReply.Blocks(
+                                    id(), content.slice((int) range.first(), range.count())));
+        }
     }
 
     @Test
