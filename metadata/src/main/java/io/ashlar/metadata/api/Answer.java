@@ -13,6 +13,7 @@ import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.Hold;
 import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.MoveView;
@@ -21,6 +22,7 @@ import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerReport;
@@ -574,6 +576,29 @@ public sealed interface Answer {
         /** Copies the list. */
         public Operations {
             operations = List.copyOf(operations);
+        }
+    }
+
+    /**
+     * Rewrites that have not ended.
+     *
+     * @param finished whether the rewrite with the id in the query has finished
+     * @param nowMillis the leader's clock, in ms since 1970
+     */
+    @Internal
+    record Rewrites(List<RewriteRow> rows, boolean finished, long nowMillis) implements Answer {
+        /** Copies the list. */
+        public Rewrites {
+            rows = List.copyOf(rows);
+        }
+    }
+
+    /** The reasons why snapshots are still needed. */
+    @Internal
+    record Holds(List<Hold> holds) implements Answer {
+        /** Copies the list. */
+        public Holds {
+            holds = List.copyOf(holds);
         }
     }
 }

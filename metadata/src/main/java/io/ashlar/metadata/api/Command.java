@@ -18,6 +18,7 @@ import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentFlush;
+import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.Labels;
@@ -28,6 +29,8 @@ import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.RequestKey;
+import io.ashlar.metadata.model.RewriteProgress;
+import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.VolumePolicy;
@@ -761,10 +764,22 @@ public sealed interface Command {
      *
      * @param kind a name for what it does, such as {@code restore}
      * @param starter a random id, the same only when the command is sent again after a lost reply
+     * @param createsVolume whether the operation creates its volume if none has the name
      */
     @Internal
-    record StartOperation(UUID id, long fingerprint, String kind, String volume, UUID starter)
-            implements Command {}
+    record StartOperation(
+            UUID id,
+            long fingerprint,
+            String kind,
+            String volume,
+            UUID starter,
+            boolean createsVolume)
+            implements Command {
+        /** Creates the command for an operation that creates no volume. */
+        public StartOperation(UUID id, long fingerprint, String kind, String volume, UUID starter) {
+            this(id, fingerprint, kind, volume, starter, false);
+        }
+    }
 
     /**
      * Reports the progress or the end of an operation. Refused with {@code FENCED} if that attempt
@@ -778,4 +793,51 @@ public sealed interface Command {
             String result,
             Optional<ErrorCode> error)
             implements Command {}
+
+    /**
+     * Starts a rewrite, or a further attempt of the volume's unfinished one. From then on, only
+     * this attempt can attach the volume. Answered with {@code Rewrites}; {@code HELD} if another
+     * attempt still runs.
+     *
+     * @param publicationChanges the change counter of the volume's publications, as the caller read
+     *     it together with any unfinished rewrite
+     * @param force whether to take over from an attempt that still runs, or from an imported row
+     */
+    @Internal
+    record StartRewrite(RewriteRow row, long publicationChanges, boolean force)
+            implements Command {}
+
+    /**
+     * Reports the state of a rewrite's attempt, and serves as its heartbeat. Refused with {@code
+     * FENCED} if that is not the current attempt.
+     *
+     * @param required for each extent, the bytes that the devices must have room for; empty for no
+     *     check. The answer is {@code NO_SPACE} if they do not
+     */
+    @Internal
+    record UpdateRewrite(
+            VolumeId volume, UUID attempt, RewriteProgress progress, List<Long> required)
+            implements Command {
+        /** Copies the list. */
+        public UpdateRewrite {
+            required = List.copyOf(required);
+        }
+    }
+
+    /** Ends a rewrite. Refused with {@code FENCED} if this is not its current attempt. */
+    @Internal
+    record EndRewrite(VolumeId volume, UUID attempt, RewriteRow.End end) implements Command {}
+
+    /**
+     * Places a hold on a snapshot.
+     *
+     * @param renewal whether this is a heartbeat, which is refused with {@code NOT_FOUND} if the
+     *     hold was released
+     */
+    @Internal
+    record HoldSnapshot(HoldRow row, boolean renewal) implements Command {}
+
+    /** Releases a hold. Succeeds if it does not exist. */
+    @Internal
+    record ReleaseHold(UUID id) implements Command {}
 }

@@ -279,4 +279,21 @@ public sealed interface Query {
             this(id, 0);
         }
     }
+
+    /**
+     * Lists the rewrites that have not ended. Answered with {@code Rewrites}.
+     *
+     * @param volume the only volume to consider
+     * @param id a rewrite of that volume, of which the answer tells whether it has finished
+     */
+    @Internal
+    record ListRewrites(Optional<VolumeId> volume, Optional<UUID> id) implements Query {}
+
+    /**
+     * Lists the reasons why snapshots are still needed. Answered with {@code Holds}.
+     *
+     * @param volume the only volume to consider
+     */
+    @Internal
+    record ListHolds(Optional<VolumeId> volume) implements Query {}
 }

@@ -208,6 +208,9 @@ public final class Chronicle {
             case Event.RequestRecorded _ -> NOTHING;
             case Event.OperationStarted _ -> NOTHING;
             case Event.OperationUpdated _ -> NOTHING;
+            case Event.RewriteUpdated e -> RewriteClusterEvents.updated(tables, e, atMillis);
+            case Event.RewriteEnded e -> RewriteClusterEvents.ended(tables, e, atMillis);
+            case Event.RewriteStarted _, Event.SnapshotHeld _, Event.HoldReleased _ -> NOTHING;
             case Event.DeviceClassSet _ -> NOTHING;
         };
     }

@@ -7,6 +7,7 @@ import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.LossHistory;
 import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.VolumeRow;
 import java.util.Optional;
@@ -42,6 +43,7 @@ public record NewBeginning(long seconds) {
                     new TableRow.Extent(
                             extent.withLosses(
                                     LossHistory.unknownBefore(seconds, extent.lossyActivations())));
+            case TableRow.Rewrite(RewriteRow rewrite) -> new TableRow.Rewrite(rewrite.asImported());
             default -> row;
         };
     }

@@ -17,7 +17,9 @@ import io.ashlar.metadata.catalog.query.SnapshotLists;
 import io.ashlar.metadata.catalog.query.SubsystemLists;
 import io.ashlar.metadata.catalog.query.VolumeLists;
 import io.ashlar.metadata.catalog.rules.CopyBudgetRule;
+import io.ashlar.metadata.catalog.rules.HoldRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.RewriteRule;
 import io.ashlar.metadata.catalog.rules.SnapshotGroups;
 import io.ashlar.metadata.catalog.rules.TokenRule;
 import io.ashlar.metadata.catalog.rules.Views;
@@ -63,6 +65,9 @@ public final class Reader {
             case Query.ListTokens() ->
                     TokenRule.answer(tables, tables.tokens().rows(), group.clockMillis());
             case Query.ListOperations q -> OperationLists.answer(tables, group.clockMillis(), q);
+            case Query.ListRewrites q -> RewriteRule.answer(tables, q, group.clockMillis());
+            case Query.ListHolds q ->
+                    new Answer.Holds(HoldRule.list(tables, q.volume(), group.clockMillis()));
             case Query.ListSchedules() -> new Answer.Schedules(tables.schedules().rows());
             case Query.ShowBalance q -> BalanceStatus.answer(tables, group.view(), q);
             case Query.ListJobs q -> JobLists.answer(tables, group.view(), q);

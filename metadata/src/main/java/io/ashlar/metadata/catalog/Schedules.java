@@ -5,6 +5,8 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.HoldRule;
+import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
@@ -45,11 +47,6 @@ public final class Schedules {
     /** The time for a device to reclaim a snapshot's space, and for its server to report that. */
     private static final Duration RECLAIM_DELAY = Duration.ofSeconds(30);
 
-    /** A device is nearly full if its free space is below both 1/32 of its size and 16 GiB. */
-    private static final int RESERVE_DIVISOR = 32;
-
-    private static final long MAX_RESERVE_BYTES = 16L << 30;
-
     private final Map<Long, ScheduleRow> settled = new HashMap<>();
     private final Map<DeviceId, Long> reclaimedAt = new HashMap<>();
     private final Map<SnapshotId, Long> planned = new HashMap<>();
@@ -82,8 +79,11 @@ public final class Schedules {
             }
             // Prune first: if snapshots take longer than the period, the schedule is always due.
             if (!schedule.equals(settled.get(schedule.id()))) {
-                List<Command> surplus = surplus(tables, schedule);
-                due.addAll(surplus);
+                List<SnapshotRow> surplus = surplus(tables, schedule);
+                surplus.stream()
+                        .filter(row -> HoldRule.allows(tables, row, HoldRule.Deletion.RETENTION))
+                        .forEach(row ->
+                                due.add(new Command.ExpireSnapshot(row.volume(), row.id(), "")));
                 if (surplus.isEmpty()) {
                     settled.put(schedule.id(), schedule);
                 }
@@ -127,36 +127,35 @@ public final class Schedules {
     }
 
     /**
-     * Returns the commands that delete a schedule's snapshots beyond the number to keep. Only
-     * snapshots that this schedule created are considered.
+     * Returns a schedule's snapshots beyond the number to keep. Only snapshots that this schedule
+     * created are considered.
      */
-    private static List<Command> surplus(TablesView tables, ScheduleRow schedule) {
-        List<Command> surplus = new ArrayList<>();
+    private static List<SnapshotRow> surplus(TablesView tables, ScheduleRow schedule) {
+        List<SnapshotRow> surplus = new ArrayList<>();
         for (VolumeId volume : schedule.volumes()) {
             List<SnapshotRow> own =
                     Views.namedSnapshots(tables, volume).stream()
                             .filter(row -> row.schedule() == schedule.id())
                             .toList();
-            own.subList(0, Math.max(0, own.size() - schedule.keep()))
-                    .forEach(row -> surplus.add(new Command.ExpireSnapshot(volume, row.id(), "")));
+            surplus.addAll(own.subList(0, Math.max(0, own.size() - schedule.keep())));
         }
         return surplus;
     }
 
     /**
-     * Deletes the oldest scheduled snapshot on each nearly full device, then waits for the space to
-     * be reclaimed.
+     * Deletes the oldest scheduled snapshot without a hold on each nearly full device, then waits
+     * for the space to be reclaimed.
      */
     private void reclaimSpace(
             TablesView tables, Map<ServerId, ServerReport> reports, long nanos, List<Command> due) {
         for (ServerReport report : reports.values()) {
             for (ServerReport.DeviceSpace space : report.devices()) {
-                long reserve = Math.min(MAX_RESERVE_BYTES, space.usableBytes() / RESERVE_DIVISOR);
+
                 boolean waits =
                         Optional.ofNullable(reclaimedAt.get(space.device()))
                                 .filter(at -> nanos - at < RECLAIM_DELAY.toNanos())
                                 .isPresent();
-                if (space.freeBytes() < reserve && !waits) {
+                if (SpaceRule.nearlyFull(space) && !waits) {
                     oldest(tables, space.device())
                             .ifPresent(row -> {
                                 reclaimedAt.put(space.device(), nanos);
@@ -186,6 +185,7 @@ public final class Schedules {
         return found.stream()
                 .flatMap(volume -> Views.namedSnapshots(tables, volume).stream())
                 .filter(row -> row.schedule() != 0 && row.taken())
+                .filter(row -> HoldRule.allows(tables, row, HoldRule.Deletion.SPACE))
                 .min(
                         Comparator.comparingLong(SnapshotRow::atMillis)
                                 .thenComparing(SnapshotRow::id));

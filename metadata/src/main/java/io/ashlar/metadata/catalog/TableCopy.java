@@ -12,6 +12,7 @@ import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -54,6 +55,7 @@ public final class TableCopy {
         tables.jobs().scan((_, row) -> to.accept(new TableRow.Job(row)));
         tables.runners().scan((_, row) -> to.accept(new TableRow.Runner(row)));
         tables.backups().scan((_, row) -> to.accept(new TableRow.Backup(row)));
+        tables.rewrites().scan((_, row) -> to.accept(new TableRow.Rewrite(row)));
         tables.requests().scan((id, made) -> to.accept(new TableRow.Request(id, made)));
     }
 
@@ -75,6 +77,7 @@ public final class TableCopy {
             case TableRow.Job(var r) -> add("job", tables.jobs(), r.id(), r);
             case TableRow.Runner(var r) -> add("runner", tables.runners(), r.id(), r);
             case TableRow.Backup(var r) -> add("backup", tables.backups(), r.volume(), r);
+            case TableRow.Rewrite(var r) -> add("rewrite", tables.rewrites(), r.volume(), r);
             case TableRow.Request(var id, var made) -> add("request", tables.requests(), id, made);
         }
     }
@@ -105,6 +108,17 @@ public final class TableCopy {
                         check(
                                 JobRule.isAlive(tables, volume),
                                 () -> "a backup is of volume " + volume + ", which is missing"));
+        tables.rewrites()
+                .scan((volume, _) ->
+                        check(
+                                tables.volumes()
+                                        .get(volume)
+                                        .flatMap(RewriteRow::describe)
+                                        .isPresent(),
+                                () ->
+                                        "volume "
+                                                + volume
+                                                + " is missing, or is not published to its rewrite"));
         checkFormerNames(tables);
         Indexes.rebuild(tables);
     }

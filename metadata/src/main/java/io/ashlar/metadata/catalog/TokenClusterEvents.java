@@ -43,7 +43,7 @@ final class TokenClusterEvents {
             TablesView tables, Event.Delegated e, Supplier<List<NewsRow>> change, long atMillis) {
         return () -> {
             if (e.text().isEmpty()) {
-                return List.of();
+                return change.get();
             }
             String token = tables.tokens().get(e.token()).orElseThrow().name();
             List<NewsRow> rows = new ArrayList<>(change.get());

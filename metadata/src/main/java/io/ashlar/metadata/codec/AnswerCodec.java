@@ -38,6 +38,8 @@ final class AnswerCodec {
             case Answer.Subsystems a -> p.setSubsystems(NvmeCodec.encode(a));
             case Answer.Tokens a -> p.setTokens(TokenCodec.encode(a));
             case Answer.Operations a -> p.setOperations(OperationCodec.encode(a));
+            case Answer.Rewrites a -> p.setRewrites(RewriteCodec.encode(a));
+            case Answer.Holds a -> p.setHolds(HoldCodec.encode(a));
             case Answer.Balance a -> p.setBalance(BalanceCodec.encode(a));
             case Answer.Jobs a -> p.setJobs(JobRequestCodec.encode(a));
             case Answer.Schedules a ->
@@ -108,6 +110,8 @@ final class AnswerCodec {
             case SUBSYSTEMS -> NvmeCodec.decode(p.getSubsystems());
             case TOKENS -> TokenCodec.decode(p.getTokens());
             case OPERATIONS -> OperationCodec.decode(p.getOperations());
+            case REWRITES -> RewriteCodec.decode(p.getRewrites());
+            case HOLDS -> HoldCodec.decode(p.getHolds());
             case BALANCE -> BalanceCodec.decode(p.getBalance());
             case JOBS -> JobRequestCodec.decode(p.getJobs());
             case SCHEDULES ->

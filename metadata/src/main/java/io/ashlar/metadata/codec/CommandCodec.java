@@ -11,6 +11,7 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.proto.Requests;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.UUID;
 
 /** Encodes and decodes commands. */
 public final class CommandCodec {
@@ -161,6 +162,17 @@ public final class CommandCodec {
                     p.getRecordRequestBuilder().setVolume(c.volume()).setText(c.text());
             case Command.StartOperation c -> p.setStartOperation(OperationCodec.encode(c));
             case Command.UpdateOperation c -> p.setUpdateOperation(OperationCodec.encode(c));
+            case Command.StartRewrite c ->
+                    p.setStartRewrite(
+                            RewriteCodec.start(c.row(), c.publicationChanges(), c.force()));
+            case Command.UpdateRewrite c ->
+                    p.setUpdateRewrite(
+                            RewriteCodec.update(c.volume(), c.attempt(), c.progress())
+                                    .addAllRequired(c.required()));
+            case Command.EndRewrite c ->
+                    p.setEndRewrite(RewriteCodec.end(c.volume(), c.attempt(), c.end()));
+            case Command.HoldSnapshot c -> p.setHoldSnapshot(HoldCodec.set(c.row(), c.renewal()));
+            case Command.ReleaseHold c -> p.setReleaseHold(c.id().toString());
             case Command.SwitchBalancer c -> p.setSwitchBalancer(c.enabled());
             case Command.Configure c -> p.setConfigure(RowCodec.encode(c.settings()));
         }
@@ -311,6 +323,11 @@ public final class CommandCodec {
                             p.getRecordRequest().getVolume(), p.getRecordRequest().getText());
             case START_OPERATION -> OperationCodec.decode(p.getStartOperation());
             case UPDATE_OPERATION -> OperationCodec.command(p.getUpdateOperation());
+            case START_REWRITE -> RewriteCodec.command(p.getStartRewrite());
+            case UPDATE_REWRITE -> RewriteCodec.command(p.getUpdateRewrite());
+            case END_REWRITE -> RewriteCodec.command(p.getEndRewrite());
+            case HOLD_SNAPSHOT -> HoldCodec.command(p.getHoldSnapshot());
+            case RELEASE_HOLD -> new Command.ReleaseHold(UUID.fromString(p.getReleaseHold()));
             case SWITCH_BALANCER -> new Command.SwitchBalancer(p.getSwitchBalancer());
             case CONFIGURE -> new Command.Configure(RowCodec.decode(p.getConfigure()));
             case KIND_NOT_SET -> throw Parsing.unknownKind("command");

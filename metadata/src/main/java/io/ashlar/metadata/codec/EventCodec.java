@@ -11,6 +11,7 @@ import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.proto.Events;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
+import java.util.UUID;
 
 /** Encodes and decodes the events in the Raft log. */
 public final class EventCodec {
@@ -182,6 +183,16 @@ public final class EventCodec {
             case Event.OperationStarted e ->
                     p.setOperationStarted(OperationCodec.encode(e.operation()));
             case Event.OperationUpdated e -> p.setOperationUpdated(OperationCodec.encode(e));
+            case Event.RewriteStarted e ->
+                    p.setRewriteStarted(RewriteCodec.start(e.row(), e.publicationChanges(), false));
+            case Event.RewriteUpdated e ->
+                    p.setRewriteUpdated(
+                            RewriteCodec.update(e.volume(), e.attempt(), e.progress())
+                                    .setAtMillis(e.atMillis()));
+            case Event.RewriteEnded e ->
+                    p.setRewriteEnded(RewriteCodec.end(e.volume(), e.attempt(), e.end()));
+            case Event.SnapshotHeld e -> p.setSnapshotHeld(HoldCodec.set(e.row(), e.renewal()));
+            case Event.HoldReleased e -> p.setHoldReleased(e.id().toString());
             case Event.SettingsChanged e -> p.setSettingsChanged(RowCodec.encode(e.settings()));
         }
         return p.build();
@@ -319,6 +330,11 @@ public final class EventCodec {
             case OPERATION_STARTED ->
                     new Event.OperationStarted(OperationCodec.decode(p.getOperationStarted()));
             case OPERATION_UPDATED -> OperationCodec.event(p.getOperationUpdated());
+            case REWRITE_STARTED -> RewriteCodec.event(p.getRewriteStarted());
+            case REWRITE_UPDATED -> RewriteCodec.event(p.getRewriteUpdated());
+            case REWRITE_ENDED -> RewriteCodec.event(p.getRewriteEnded());
+            case SNAPSHOT_HELD -> HoldCodec.event(p.getSnapshotHeld());
+            case HOLD_RELEASED -> new Event.HoldReleased(UUID.fromString(p.getHoldReleased()));
             case RENUMBERED, KIND_NOT_SET -> throw Parsing.unknownKind("event");
         };
     }

@@ -105,6 +105,7 @@ public final class OperationCodec {
                 .setKind(c.kind())
                 .setVolume(c.volume())
                 .setStarter(IdCodec.uuid(c.starter()))
+                .setCreatesVolume(c.createsVolume())
                 .build();
     }
 
@@ -114,7 +115,8 @@ public final class OperationCodec {
                 p.getFingerprint(),
                 p.getKind(),
                 p.getVolume(),
-                IdCodec.uuid(p.getStarter()));
+                IdCodec.uuid(p.getStarter()),
+                p.getCreatesVolume());
     }
 
     static Rows.OperationUpdate encode(Command.UpdateOperation c) {

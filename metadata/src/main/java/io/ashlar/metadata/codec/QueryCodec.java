@@ -57,6 +57,8 @@ public final class QueryCodec {
             case Query.ListSubsystems q -> p.setListSubsystems(q.hostNqn());
             case Query.ListTokens() -> p.getListTokensBuilder();
             case Query.ListOperations q -> p.setListOperations(OperationCodec.encode(q));
+            case Query.ListRewrites q -> p.setListRewrites(RewriteCodec.encode(q));
+            case Query.ListHolds q -> p.setListHolds(HoldCodec.encode(q));
             case Query.ListSchedules() -> p.getListSchedulesBuilder();
             case Query.ShowBalance q -> p.setShowBalance(q.plan());
             case Query.ListJobs q -> p.setListJobs(JobRequestCodec.encode(q));
@@ -114,6 +116,8 @@ public final class QueryCodec {
             case LIST_SUBSYSTEMS -> new Ask.Of(new Query.ListSubsystems(p.getListSubsystems()));
             case LIST_TOKENS -> new Ask.Of(new Query.ListTokens());
             case LIST_OPERATIONS -> new Ask.Of(OperationCodec.decode(p.getListOperations()));
+            case LIST_REWRITES -> new Ask.Of(RewriteCodec.decode(p.getListRewrites()));
+            case LIST_HOLDS -> new Ask.Of(HoldCodec.decode(p.getListHolds()));
             case LIST_SCHEDULES -> new Ask.Of(new Query.ListSchedules());
             case SHOW_BALANCE -> new Ask.Of(new Query.ShowBalance(p.getShowBalance()));
             case LIST_JOBS -> new Ask.Of(JobRequestCodec.decode(p.getListJobs()));

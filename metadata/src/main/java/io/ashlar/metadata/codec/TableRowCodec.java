@@ -24,6 +24,7 @@ public final class TableRowCodec {
             case TableRow.Job(var r) -> p.setJob(JobCodec.encode(r));
             case TableRow.Runner(var r) -> p.setRunner(JobCodec.encode(r));
             case TableRow.Backup(var r) -> p.setBackup(JobCodec.encode(r));
+            case TableRow.Rewrite(var r) -> p.setRewrite(RewriteCodec.encode(r));
             case TableRow.Request(var id, var made) ->
                     p.getRequestBuilder().setId(IdCodec.uuid(id)).setMade(made.value());
         }
@@ -50,6 +51,7 @@ public final class TableRowCodec {
             case JOB -> new TableRow.Job(JobCodec.decode(p.getJob()));
             case RUNNER -> new TableRow.Runner(JobCodec.decode(p.getRunner()));
             case BACKUP -> new TableRow.Backup(JobCodec.decode(p.getBackup()));
+            case REWRITE -> new TableRow.Rewrite(RewriteCodec.decode(p.getRewrite()));
             case REQUEST ->
                     new TableRow.Request(
                             IdCodec.uuid(p.getRequest().getId()),

@@ -19,6 +19,7 @@ import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.JobRow;
@@ -33,6 +34,8 @@ import io.ashlar.metadata.model.OverrideRecord;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.metadata.model.RequestResult;
+import io.ashlar.metadata.model.RewriteProgress;
+import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotGroup;
@@ -62,13 +65,16 @@ public sealed interface Event {
     /**
      * The highest feature level that this version can apply, for events and for {@link Stamped}.
      */
-    int LEVEL = 8;
+    int LEVEL = 9;
 
     /** The feature level that introduced NVMe ports, publications to NVMe hosts and block sizes. */
     int NVME_LEVEL = 8;
 
     /** The feature level that introduced API tokens, renaming and labels. */
     int API_LEVEL = 8;
+
+    /** The feature level that introduced rewrites and holds. */
+    int REWRITE_LEVEL = 9;
 
     /**
      * Returns the feature level that introduced this kind of event. A metadata peer halts on an
@@ -890,4 +896,45 @@ public sealed interface Event {
             Optional<ErrorCode> error,
             long atMillis)
             implements Event {}
+
+    /**
+     * A rewrite started, or a further attempt took over the volume's unfinished one.
+     *
+     * @param publicationChanges the change counter that the volume's publications must have
+     */
+    @Internal
+    record RewriteStarted(RewriteRow row, long publicationChanges) implements Event {
+        @Override
+        public int level() {
+            return REWRITE_LEVEL;
+        }
+    }
+
+    /**
+     * A rewrite reported its state. Precondition: this is its current attempt, and its newest
+     * report.
+     */
+    @Internal
+    record RewriteUpdated(VolumeId volume, UUID attempt, RewriteProgress progress, long atMillis)
+            implements Event {}
+
+    /** A rewrite ended. Precondition: this is its current attempt. */
+    @Internal
+    record RewriteEnded(VolumeId volume, UUID attempt, RewriteRow.End end) implements Event {}
+
+    /**
+     * A hold was placed or renewed. Precondition: the snapshot is not deleted, and a hold to renew
+     * exists.
+     */
+    @Internal
+    record SnapshotHeld(HoldRow row, boolean renewal) implements Event {
+        @Override
+        public int level() {
+            return REWRITE_LEVEL;
+        }
+    }
+
+    /** A hold was released. */
+    @Internal
+    record HoldReleased(UUID id) implements Event {}
 }

@@ -123,7 +123,14 @@ public enum NewsKind {
      * A token made a change for which no other kind can name it. Fields: volume (the first one, if
      * any), other (the token's name), text (what it did).
      */
-    API_REQUEST;
+    API_REQUEST,
+    /** A revert, restore or import began to write. Fields: volume, text (its description). */
+    REWRITE_STARTED,
+    /**
+     * A revert, restore or import ended. Fields: volume, other (finished, undone or abandoned),
+     * text (its description).
+     */
+    REWRITE_ENDED;
 
     /** Whether the field "other" has the name of the token that made the change, if one did. */
     public boolean namesToken() {

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.model;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.VolumeId;
 import java.util.UUID;
 
@@ -42,6 +43,10 @@ public sealed interface TableRow {
 
     /** A row of the backups table. */
     record Backup(BackupRow row) implements TableRow {}
+
+    /** A row of the rewrites table. */
+    @Internal
+    record Rewrite(RewriteRow row) implements TableRow {}
 
     /**
      * A row of the requests table.

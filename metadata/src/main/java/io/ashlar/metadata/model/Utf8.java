@@ -21,4 +21,12 @@ public final class Utf8 {
                 .noneMatch(c ->
                         Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE);
     }
+
+    /** Replaces control characters with spaces, and shortens the text to this many characters. */
+    public static String oneLine(String text, int maxLength) {
+        String line = text.replaceAll("\\p{Cc}+", " ").strip();
+        return line.codePointCount(0, line.length()) <= maxLength
+                ? line
+                : line.substring(0, line.offsetByCodePoints(0, maxLength)) + "...";
+    }
 }

@@ -24,7 +24,7 @@ final class ApiColumns {
                     Keys::text,
                     id -> Keys.number(id.value()),
                     bytes -> new VolumeId(Keys.number(bytes)),
-                    _ -> Store.FORMAT);
+                    _ -> Store.FOURTH_FORMAT);
 
     static final Column<Long, TokenRow> TOKENS =
             new Column<>(
@@ -34,7 +34,7 @@ final class ApiColumns {
                     Keys::number,
                     row -> TokenCodec.encode(row).toByteArray(),
                     Column.parser("tokens", Rows.TokenRow.parser(), TokenCodec::decode),
-                    _ -> Store.FORMAT);
+                    _ -> Store.FOURTH_FORMAT);
 
     static final Column<String, Quota> PREFIX_USAGE =
             new Column<>(
@@ -44,7 +44,7 @@ final class ApiColumns {
                     Keys::text,
                     row -> TokenCodec.encode(row).toByteArray(),
                     Column.parser("prefix_usage", Rows.Quota.parser(), TokenCodec::decode),
-                    _ -> Store.FORMAT);
+                    _ -> Store.FOURTH_FORMAT);
 
     static final Column<TokenKey, Receipt> RECEIPTS =
             new Column<>(
@@ -54,7 +54,7 @@ final class ApiColumns {
                     ApiColumns::tokenKey,
                     row -> TokenCodec.encode(row).toByteArray(),
                     Column.parser("receipts", Rows.Receipt.parser(), TokenCodec::decode),
-                    _ -> Store.FORMAT);
+                    _ -> Store.FOURTH_FORMAT);
 
     static final Column<ReceiptNumber, UUID> RECEIPT_ORDER =
             new Column<>(
@@ -64,7 +64,7 @@ final class ApiColumns {
                     bytes -> new ReceiptNumber(Keys.number(bytes), Keys.second(bytes)),
                     Keys::uuid,
                     Keys::uuid,
-                    _ -> Store.FORMAT);
+                    _ -> Store.FOURTH_FORMAT);
 
     static final Column<Long, ReceiptRange> RECEIPT_RANGES =
             new Column<>(
@@ -74,7 +74,7 @@ final class ApiColumns {
                     Keys::number,
                     row -> Keys.pair(row.first(), row.next()),
                     bytes -> new ReceiptRange(Keys.number(bytes), Keys.second(bytes)),
-                    _ -> Store.FORMAT);
+                    _ -> Store.FOURTH_FORMAT);
 
     static final Column<TokenKey, StoredOperation> OPERATIONS =
             new Column<>(
@@ -85,7 +85,7 @@ final class ApiColumns {
                     row -> OperationCodec.encode(row).toByteArray(),
                     Column.parser(
                             "operations", Rows.StoredOperation.parser(), OperationCodec::decode),
-                    _ -> Store.FORMAT);
+                    _ -> Store.FOURTH_FORMAT);
 
     static final Column<UUID, Long> OPERATION_OWNERS =
             new Column<>(
@@ -95,7 +95,7 @@ final class ApiColumns {
                     Keys::uuid,
                     Keys::number,
                     Keys::number,
-                    _ -> Store.FORMAT);
+                    _ -> Store.FOURTH_FORMAT);
 
     private ApiColumns() {}
 

@@ -97,7 +97,7 @@ record Column<K, V>(
         if (row.blockBytes() != VolumeRow.DEFAULT_BLOCK_BYTES
                 || !row.labels().isEmpty()
                 || !row.formerNames().isEmpty()) {
-            return Store.FORMAT;
+            return Store.FOURTH_FORMAT;
         }
         if (row.policy().hasMirrorRules()) {
             return Store.THIRD_FORMAT;
@@ -153,7 +153,7 @@ record Column<K, V>(
                     bytes -> new ServerId(Keys.text(bytes)),
                     row -> RowCodec.encode(row).toByteArray(),
                     parser("servers", Rows.ServerRow.parser(), RowCodec::decode),
-                    row -> row.nvme().isPresent() ? Store.FORMAT : Store.FIRST_FORMAT);
+                    row -> row.nvme().isPresent() ? Store.FOURTH_FORMAT : Store.FIRST_FORMAT);
 
     static final Column<DeviceId, DeviceRow> DEVICES =
             new Column<>(
@@ -275,7 +275,7 @@ record Column<K, V>(
                     Column::hostSubsystem,
                     Keys::number,
                     Keys::number,
-                    _ -> Store.FORMAT);
+                    _ -> Store.FOURTH_FORMAT);
 
     private static HostSubsystem hostSubsystem(byte[] key) {
         int ids = key.length - 2 * Long.BYTES;

@@ -38,7 +38,13 @@ public final class Store implements AutoCloseable {
      * The format of tables with NVMe ports, publications to NVMe hosts, 4096-byte blocks, API
      * tokens, labels or former names.
      */
-    static final int FORMAT = 4;
+    static final int FOURTH_FORMAT = 4;
+
+    /**
+     * The format of tables that have ever held a rewrite or a hold, which earlier versions would
+     * not honour.
+     */
+    static final int FORMAT = 5;
 
     static final byte[] FORMAT_KEY = Keys.text("format");
     private static final byte[] APPLIED_KEY = Keys.text("applied");

@@ -14,6 +14,7 @@ import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.EndedSnapshot;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
@@ -23,6 +24,7 @@ import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Receipt;
 import io.ashlar.metadata.model.ReceiptNumber;
 import io.ashlar.metadata.model.ReceiptRange;
+import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerRow;
@@ -191,6 +193,16 @@ record StoredTables(
     @Override
     public Table<UUID, Long> operationOwners() {
         return new StoredTable<>(ApiColumns.OPERATION_OWNERS, bytes);
+    }
+
+    @Override
+    public Table<VolumeId, RewriteRow> rewrites() {
+        return new StoredTable<>(RewriteColumns.REWRITES, bytes);
+    }
+
+    @Override
+    public Table<UUID, HoldRow> holds() {
+        return new StoredTable<>(RewriteColumns.HOLDS, bytes);
     }
 
     @Override

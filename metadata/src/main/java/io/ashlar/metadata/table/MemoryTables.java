@@ -12,6 +12,7 @@ import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.EndedSnapshot;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
@@ -21,6 +22,7 @@ import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Receipt;
 import io.ashlar.metadata.model.ReceiptNumber;
 import io.ashlar.metadata.model.ReceiptRange;
+import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerRow;
@@ -91,6 +93,8 @@ public final class MemoryTables implements Tables {
     private final Table<Long, ReceiptRange> receiptRanges = new Sorted<>(new TreeMap<>());
     private final Table<TokenKey, StoredOperation> operations = new Sorted<>(new TreeMap<>());
     private final Table<UUID, Long> operationOwners = new Sorted<>(new TreeMap<>(UUIDS));
+    private final Table<VolumeId, RewriteRow> rewrites = new Sorted<>(new TreeMap<>());
+    private final Table<UUID, HoldRow> holds = new Sorted<>(new TreeMap<>(UUIDS));
     private final Table<Long, NewsRow> news = new Sorted<>(new TreeMap<>());
     private NewsRange newsRange = NewsRange.EMPTY;
     private Tally tally = Tally.NOTHING;
@@ -237,6 +241,16 @@ public final class MemoryTables implements Tables {
     @Override
     public Table<UUID, Long> operationOwners() {
         return operationOwners;
+    }
+
+    @Override
+    public Table<VolumeId, RewriteRow> rewrites() {
+        return rewrites;
+    }
+
+    @Override
+    public Table<UUID, HoldRow> holds() {
+        return holds;
     }
 
     @Override

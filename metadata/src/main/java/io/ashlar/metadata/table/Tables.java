@@ -12,6 +12,7 @@ import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.EndedSnapshot;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
@@ -21,6 +22,7 @@ import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Receipt;
 import io.ashlar.metadata.model.ReceiptNumber;
 import io.ashlar.metadata.model.ReceiptRange;
+import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerRow;
@@ -148,6 +150,16 @@ public interface Tables extends TablesView {
 
     @Override
     default Table<UUID, Long> operationOwners() {
+        return new AbsentTable<>();
+    }
+
+    @Override
+    default Table<VolumeId, RewriteRow> rewrites() {
+        return new AbsentTable<>();
+    }
+
+    @Override
+    default Table<UUID, HoldRow> holds() {
         return new AbsentTable<>();
     }
 

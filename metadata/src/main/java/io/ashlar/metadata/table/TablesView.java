@@ -12,6 +12,7 @@ import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.EndedSnapshot;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
@@ -21,6 +22,7 @@ import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Receipt;
 import io.ashlar.metadata.model.ReceiptNumber;
 import io.ashlar.metadata.model.ReceiptRange;
+import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerRow;
@@ -168,6 +170,16 @@ public interface TablesView {
 
     /** Maps an operation's id to its token: an index over {@link #operations()}. */
     default TableView<UUID, Long> operationOwners() {
+        return new AbsentTable<>();
+    }
+
+    /** Maps a volume id to its rewrite that has not ended. */
+    default TableView<VolumeId, RewriteRow> rewrites() {
+        return new AbsentTable<>();
+    }
+
+    /** The holds that processes have placed on snapshots, by id. */
+    default TableView<UUID, HoldRow> holds() {
         return new AbsentTable<>();
     }
 

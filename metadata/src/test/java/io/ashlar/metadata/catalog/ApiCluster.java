@@ -125,11 +125,20 @@ final class ApiCluster {
 
     /** Takes the snapshot "s". */
     SnapshotId snapshot(VolumeId volume) {
-        SnapshotId id =
-                ((Answer.Snapshots) accepted(planSnapshot(row(volume).name(), "s")))
+        return snapshot(volume, "s");
+    }
+
+    SnapshotId snapshot(VolumeId volume, String name) {
+        return take(
+                volume,
+                ((Answer.Snapshots) accepted(planSnapshot(row(volume).name(), name)))
                         .snapshots()
                         .getFirst()
-                        .id();
+                        .id());
+    }
+
+    /** Takes a planned snapshot. */
+    SnapshotId take(VolumeId volume, SnapshotId id) {
         attach(volume);
         long epoch = row(volume).lease().epoch();
         accepted(new Command.SnapshotTaken(volume, id, epoch, Cluster.cuts(row(volume), epoch, 5)));

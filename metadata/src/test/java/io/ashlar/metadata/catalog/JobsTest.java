@@ -297,7 +297,7 @@ class JobsTest {
     }
 
     @Test
-    void theSnapshotOfARunIsDeletedWhenADeviceGetsFull() {
+    void theSnapshotOfARunIsKeptWhenADeviceGetsFull() {
         startRunner(1);
         schedule("data");
         pass(1);
@@ -308,7 +308,7 @@ class JobsTest {
                         List.of(),
                         List.of(new ServerReport.DeviceSpace(Cluster.device(1), 100 * GIB, 0)));
         new Schedules().due(tables, Map.of(server(1), full), now, 0).forEach(catalog::submit);
-        assertEquals(List.of(), tables.snapshots().rows());
+        assertEquals(1, tables.snapshots().rows().size());
     }
 
     @Test

@@ -41,6 +41,8 @@ public final class Same {
         assertEquals(rows(expected.receiptRanges()), rows(actual.receiptRanges()));
         assertEquals(rows(expected.operations()), rows(actual.operations()));
         assertEquals(rows(expected.operationOwners()), rows(actual.operationOwners()));
+        assertEquals(rows(expected.rewrites()), rows(actual.rewrites()));
+        assertEquals(rows(expected.holds()), rows(actual.holds()));
         assertEquals(rows(expected.news()), rows(actual.news()));
         assertEquals(expected.newsRange(), actual.newsRange());
         assertEquals(expected.tally(), actual.tally());

@@ -35,6 +35,8 @@ import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.FlushedPosition;
+import io.ashlar.metadata.model.Hold;
+import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.JobRow;
@@ -58,6 +60,9 @@ import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.metadata.model.RequestResult;
+import io.ashlar.metadata.model.RewriteProgress;
+import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
@@ -65,6 +70,7 @@ import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.SnapshotGroup;
+import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.SparedIds;
 import io.ashlar.metadata.model.StoredOperation;
@@ -190,6 +196,39 @@ final class Samples {
 
     private static final Answer.Handover HANDOVER =
             new Answer.Handover(VOLUME, 9, SERVER, new ServerId("server-2"));
+
+    private static final RewriteRow REWRITE =
+            new RewriteRow(
+                    VOLUME,
+                    new UUID(5, 6),
+                    new RewriteSource(
+                            RewriteSource.Kind.RESTORE,
+                            "db@monday",
+                            "7/9",
+                            8192,
+                            "/store",
+                            "/key",
+                            true),
+                    "until-restore",
+                    true,
+                    true,
+                    UUID_1,
+                    "process 7 on a",
+                    new RewriteProgress(
+                            3,
+                            RewriteProgress.Phase.WRITING,
+                            RewriteProgress.Undo.SNAPSHOT,
+                            List.of(8192L, 0L),
+                            List.of(4096L, 0L),
+                            "stopped"),
+                    1_795_000_000_000L);
+
+    private static final HoldRow HOLD =
+            new HoldRow(
+                    UUID_1,
+                    new SnapshotKey(VOLUME, new SnapshotId(9)),
+                    "a backup",
+                    1_795_000_000_000L);
 
     private Samples() {}
 
@@ -379,7 +418,12 @@ final class Samples {
                         new RequestResult(RequestResult.Kind.SNAPSHOTS, List.of(300L, 304L))),
                 new Event.OperationStarted(new StoredOperation(OPERATION, new UUID(3, 4), 5)),
                 new Event.OperationUpdated(
-                        ATTEMPT, OperationRow.State.SUCCEEDED, 1, "{}", Optional.empty(), AT));
+                        ATTEMPT, OperationRow.State.SUCCEEDED, 1, "{}", Optional.empty(), AT),
+                new Event.RewriteStarted(REWRITE, 7),
+                new Event.RewriteUpdated(VOLUME, UUID_1, REWRITE.progress(), 1_795_000_000_000L),
+                new Event.RewriteEnded(VOLUME, UUID_1, RewriteRow.End.UNDONE),
+                new Event.SnapshotHeld(HOLD, true),
+                new Event.HoldReleased(UUID_1));
     }
 
     static List<Command> commands() {
@@ -492,7 +536,13 @@ final class Samples {
                         Optional.of(ErrorCode.DENIED)),
                 new Command.CreateVolume(UUID_1, "db", 1L << 30, 0, POLICY).withLabels(LABELS),
                 new Command.CloneSnapshot(UUID_1, "db", "s", "copy", 0, POLICY).withLabels(LABELS),
-                new Command.DeleteVolume("db", true, false, false, Optional.of(VOLUME)));
+                new Command.DeleteVolume("db", true, false, false, Optional.of(VOLUME)),
+                new Command.StartOperation(UUID_1, 1, "restore", "db", UUID_1, true),
+                new Command.StartRewrite(REWRITE, 7, true),
+                new Command.UpdateRewrite(VOLUME, UUID_1, REWRITE.progress(), List.of(4096L, 0L)),
+                new Command.EndRewrite(VOLUME, UUID_1, RewriteRow.End.FINISHED),
+                new Command.HoldSnapshot(HOLD, true),
+                new Command.ReleaseHold(UUID_1));
     }
 
     private static final ServerReport REPORT =
@@ -590,7 +640,11 @@ final class Samples {
                 new Ask.Of(new Query.ShowVolume("db", false, true)),
                 new Ask.Of(new Query.ListTokens()),
                 new Ask.Of(new Query.ListOperations(Optional.empty())),
-                new Ask.Of(new Query.ListOperations(Optional.of(UUID_1), 320)));
+                new Ask.Of(new Query.ListOperations(Optional.of(UUID_1), 320)),
+                new Ask.Of(new Query.ListRewrites(Optional.of(VOLUME), Optional.of(UUID_1))),
+                new Ask.Of(new Query.ListRewrites(Optional.empty(), Optional.empty())),
+                new Ask.Of(new Query.ListHolds(Optional.of(VOLUME))),
+                new Ask.Of(new Query.ListHolds(Optional.empty())));
     }
 
     static List<Reply> replies() {
@@ -905,6 +959,18 @@ final class Samples {
                                 List.of(
                                         VOLUME_ROW
                                                 .withLabels(LABELS)
-                                                .withNames("new", List.of("db", "old"))))));
+                                                .withNames("new", List.of("db", "old"))))),
+                new Reply.Answered(new Answer.Rewrites(List.of(REWRITE), true, 5)),
+                new Reply.Answered(
+                        new Answer.Holds(
+                                List.of(
+                                        new Hold(
+                                                "db@s",
+                                                Hold.Kind.PROCESS,
+                                                UUID_1.toString(),
+                                                "a backup",
+                                                true)))),
+                new Reply.Answered(
+                        new Answer.TablePart(List.of(new TableRow.Rewrite(REWRITE)), true)));
     }
 }

@@ -144,6 +144,11 @@ public record EventsReport(List<Event> events) implements Report {
                             .formatted(row.text(), Instant.ofEpochSecond(row.count() / 1000));
             case TOKEN_REVOKED -> "token " + row.text() + " was revoked";
             case API_REQUEST -> row.text();
+            case REWRITE_STARTED ->
+                    "volume %s is being rewritten: %s".formatted(row.volume(), row.text());
+            case REWRITE_ENDED ->
+                    "the rewrite of volume %s was %s: %s"
+                            .formatted(row.volume(), row.other(), row.text());
             case UNKNOWN -> "an event that this version does not know";
         };
     }

@@ -60,6 +60,7 @@ final class CloneReferences {
      */
     static void delete(Tables tables, SnapshotRow row) {
         for (SnapshotRow each : SnapshotGroups.withGroup(tables, row)) {
+            HoldChanges.forget(tables, each.key());
             SnapshotRow now = each.asDeleted();
             tables.snapshots().put(each.key(), now);
             releaseName(tables, tables.volumes().get(each.volume()).orElseThrow());

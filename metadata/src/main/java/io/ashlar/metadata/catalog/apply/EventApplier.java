@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog.apply;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.rules.Conflicts;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.table.Tables;
 
@@ -13,6 +14,12 @@ public final class EventApplier {
 
     /** Applies an event. A stale event leaves the tables unchanged. */
     public static ApplyResult apply(Tables tables, Event event) {
+        return Conflicts.whenApplied(tables, event)
+                .<ApplyResult>map(conflict -> new Stale(conflict.message()))
+                .orElseGet(() -> dispatch(tables, event));
+    }
+
+    private static ApplyResult dispatch(Tables tables, Event event) {
         return switch (event) {
             case Event.ClusterFormed e -> formed(tables, e);
             case Event.ServerRegistered e -> ServerChanges.registered(tables, e);
@@ -73,6 +80,11 @@ public final class EventApplier {
             case Event.RequestRecorded e -> TokenChanges.recorded(tables, e);
             case Event.OperationStarted e -> OperationChanges.started(tables, e);
             case Event.OperationUpdated e -> OperationChanges.updated(tables, e);
+            case Event.RewriteStarted e -> RewriteChanges.started(tables, e);
+            case Event.RewriteUpdated e -> RewriteChanges.updated(tables, e);
+            case Event.RewriteEnded e -> RewriteChanges.ended(tables, e);
+            case Event.SnapshotHeld e -> HoldChanges.held(tables, e);
+            case Event.HoldReleased e -> HoldChanges.released(tables, e);
             case Event.SettingsChanged e -> {
                 tables.putCluster(tables.cluster().withSettings(e.settings()));
                 yield new Applied(new Answer.Done());

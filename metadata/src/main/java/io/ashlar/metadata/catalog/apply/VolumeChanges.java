@@ -137,7 +137,7 @@ final class VolumeChanges {
                 && !Views.keptSnapshots(tables, volume.id()).isEmpty()) {
             return new Stale("volume " + e.volume() + " got a snapshot meanwhile");
         }
-        CloneReferences.delete(tables, volume, e.keepSnapshots());
+        CloneReferences.delete(tables, RewriteChanges.remove(tables, volume), e.keepSnapshots());
         return new Applied(new Answer.Done());
     }
 

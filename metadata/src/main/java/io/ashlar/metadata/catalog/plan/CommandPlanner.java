@@ -20,7 +20,7 @@ public final class CommandPlanner {
     /** Plans a command. Only reads the tables; an invalid command yields a rejection. */
     public static Decision plan(TablesView tables, LeaderView leader, Command command) {
         try {
-            Decision plan = dispatch(tables, leader, command);
+            Decision plan = checked(tables, leader, command);
             if (plan instanceof Proposed(Event event)) {
                 checkFeatureLevel(event, tables, leader);
             }
@@ -46,6 +46,14 @@ public final class CommandPlanner {
                     "this operation needs all metadata peers to run this version; these are older or have not reported their version: %s"
                             .formatted(String.join(", ", behind)));
         }
+    }
+
+    /** Plans a command, and refuses it if its event conflicts with a rewrite or a hold. */
+    private static Decision checked(TablesView tables, LeaderView leader, Command command) {
+        Decision plan = dispatch(tables, leader, command);
+        return plan instanceof Proposed(Event event)
+                ? Decision.unlessConflict(tables, leader, event)
+                : plan;
     }
 
     private static Decision dispatch(TablesView tables, LeaderView leader, Command command) {
@@ -74,9 +82,12 @@ public final class CommandPlanner {
             case Command.OriginCopied c -> ClonePlans.copied(tables, c);
             case Command.FlattenVolume c -> ClonePlans.flatten(tables, leader, c);
             case Command.RecordTrimmed c -> ClonePlans.trimmed(tables, c);
-            case Command.PublishVolume c -> PublicationPlans.publish(tables, leader, c);
+            case Command.PublishVolume c -> {
+                RewritePlans.checkPublication(tables, c);
+                yield PublicationPlans.publish(tables, leader, c);
+            }
             case Command.UnpublishVolume c -> PublicationPlans.unpublish(tables, c);
-            case Command.DeleteVolume c -> VolumePlans.delete(tables, c);
+            case Command.DeleteVolume c -> VolumePlans.delete(tables, leader, c);
             case Command.RegisterServer c -> ServerPlans.register(tables, leader, c);
             case Command.AdvertiseNvme c -> ServerPlans.advertiseNvme(tables, c);
             case Command.SetDeviceSlow c -> ServerPlans.slow(tables, c);
@@ -106,10 +117,15 @@ public final class CommandPlanner {
             case Command.RevokeToken c -> TokenPlans.revoke(tables, c);
             case Command.OnBehalf c ->
                     DelegationPlans.plan(
-                            tables, leader, c, inner -> dispatch(tables, leader, inner));
+                            tables, leader, c, inner -> checked(tables, leader, inner));
             case Command.RecordRequest _, Command.StartOperation _ ->
                     throw new Refusal(ErrorCode.INVALID, "this command needs an API token");
             case Command.UpdateOperation c -> OperationPlans.update(tables, leader, c);
+            case Command.StartRewrite c -> RewritePlans.start(tables, leader, c);
+            case Command.UpdateRewrite c -> RewritePlans.update(tables, leader, c);
+            case Command.EndRewrite c -> RewritePlans.end(tables, c);
+            case Command.HoldSnapshot c -> HoldPlans.hold(tables, leader, c);
+            case Command.ReleaseHold c -> HoldPlans.release(tables, c);
             case Command.SwitchBalancer c -> MovePlans.switchBalancer(tables, c);
             case Command.Configure c ->
                     tables.cluster().settings().equals(c.settings())

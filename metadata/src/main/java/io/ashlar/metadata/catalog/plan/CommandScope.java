@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  *     unknown id stands as the empty name, which no prefix covers, so that a refusal does not
  *     reveal whether it exists
  * @param text what the command did, naming no volume but the subject, because the owners of that
- *     volume may read it
+ *     volume may read it. It is empty for the steps of a job, whose start is recorded
  */
 record CommandScope(Role role, List<String> names, String text) {
 
@@ -125,6 +125,19 @@ record CommandScope(Role role, List<String> names, String text) {
                                             c.volume().isEmpty()
                                                     ? ""
                                                     : " on volume " + c.volume()));
+            case Command.StartRewrite c -> volume(tables, c.row().volume(), "");
+            case Command.UpdateRewrite c -> volume(tables, c.volume(), "");
+            case Command.EndRewrite c -> volume(tables, c.volume(), "");
+            case Command.HoldSnapshot c -> volume(tables, c.row().snapshot().volume(), "");
+            case Command.ReleaseHold c ->
+                    volumes(
+                            tables
+                                    .holds()
+                                    .get(c.id())
+                                    .map(row -> Views.name(tables, row.snapshot().volume()))
+                                    .stream()
+                                    .toList(),
+                            "");
             case Command.DrainServer c -> admin(c.server() + drain(c.draining()));
             case Command.DrainDevice c ->
                     admin(device(tables, c.server(), c.device()) + drain(c.draining()));

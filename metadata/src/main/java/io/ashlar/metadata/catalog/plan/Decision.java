@@ -1,7 +1,12 @@
 package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.catalog.rules.Conflicts;
+import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.table.TablesView;
+import java.util.Optional;
 
 /**
  * The leader's decision on a command: either an immediate answer, or an event to append to the Raft
@@ -17,4 +22,14 @@ public sealed interface Decision {
 
     /** The event must be appended to the log. Applying it yields the answer. */
     record Proposed(Event event) implements Decision {}
+
+    /** Proposes an event, or throws a {@link Refusal} if it conflicts with a rewrite or a hold. */
+    static Decision unlessConflict(TablesView tables, LeaderView leader, Event event) {
+        Optional<Answer.Rejected> conflict =
+                Conflicts.whenPlanned(tables, event, leader.clockMillis());
+        if (conflict.isPresent()) {
+            throw new Refusal(conflict.get());
+        }
+        return new Proposed(event);
+    }
 }

@@ -19,6 +19,7 @@ import io.ashlar.metadata.model.JobState;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.Utf8;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
@@ -152,7 +153,9 @@ final class JobPlans {
                     SnapshotPlans.rows(tables, leader, wanted, c.now(), true).stream()
                             .map(row -> row.of(job.id()))
                             .toList();
-            return new Proposed(
+            return Decision.unlessConflict(
+                    tables,
+                    leader,
                     new Event.JobStarted(
                             job.id(),
                             c.epoch(),
@@ -250,10 +253,7 @@ final class JobPlans {
      * store.
      */
     private static String oneLine(String text) {
-        String line = text.replaceAll("\\p{Cc}+", " ").strip();
-        return line.codePointCount(0, line.length()) <= MAX_TEXT
-                ? line
-                : line.substring(0, line.offsetByCodePoints(0, MAX_TEXT)) + "...";
+        return Utf8.oneLine(text, MAX_TEXT);
     }
 
     private static Refusal invalid(String message) {

@@ -63,9 +63,12 @@ final class OperationPlans {
                         Optional.empty(),
                         before.map(OperationRow::createdAtMillis).orElse(now),
                         now);
+        long current = OperationRule.volumeId(tables, c.volume());
+        // The volume that this attempt creates must not count as one that has taken the name.
         long volumeId =
-                stored.map(StoredOperation::volumeId)
-                        .orElseGet(() -> OperationRule.volumeId(tables, c.volume()));
+                current == 0 && c.createsVolume()
+                        ? 0
+                        : stored.map(StoredOperation::volumeId).orElse(current);
         return new Proposed(
                 new Event.OperationStarted(new StoredOperation(row, c.starter(), volumeId)));
     }

@@ -167,7 +167,9 @@ final class SchedulePlans {
                     SnapshotPlans.rows(tables, leader, wanted, c.now(), true).stream()
                             .map(row -> row.of(schedule.id()))
                             .toList();
-            return new Proposed(
+            return Decision.unlessConflict(
+                    tables,
+                    leader,
                     new Event.ScheduleFired(
                             schedule.id(), c.moment(), tables.cluster().next(), rows));
         } catch (Refusal refusal) {

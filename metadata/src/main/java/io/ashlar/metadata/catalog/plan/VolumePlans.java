@@ -10,6 +10,7 @@ import io.ashlar.common.id.ObjectNames;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.Conflicts;
 import io.ashlar.metadata.catalog.rules.KeyHolders;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.LeaseRule;
@@ -201,7 +202,7 @@ final class VolumePlans {
                 .toList();
     }
 
-    static Decision delete(TablesView tables, Command.DeleteVolume c) {
+    static Decision delete(TablesView tables, LeaderView leader, Command.DeleteVolume c) {
         if (c.snapshots() && c.keepSnapshots()) {
             throw new Refusal(
                     ErrorCode.INVALID,
@@ -218,11 +219,19 @@ final class VolumePlans {
                     ErrorCode.CONFLICT,
                     "another volume has taken the name '%s' meanwhile".formatted(c.name()));
         }
+        if (!c.force()) {
+            Conflicts.ofDeletion(tables, id, c.keepSnapshots(), leader.clockMillis())
+                    .ifPresent(why -> {
+                        throw new Refusal(why);
+                    });
+        }
         if (row.deleted()) {
             return new Proposed(new Event.VolumeDeleted(id, row.lease(), true, false, c.name()));
         }
         // Checked before the lease, which a node keeps for as long as it is connected.
-        if (!c.force() && !row.publications().rows().isEmpty()) {
+        if (!c.force()
+                && !row.publications().rows().isEmpty()
+                && tables.rewrites().get(id).isEmpty()) {
             throw new Refusal(
                     ErrorCode.IN_USE,
                     "volume '%s' is published to node '%s'; run 'volume unpublish', or add --force"

@@ -24,4 +24,9 @@ public final class Refusal extends RuntimeException {
     public Answer.Rejected answer() {
         return new Answer.Rejected(code, reason);
     }
+
+    /** Creates a refusal with this answer. */
+    public Refusal(Answer.Rejected answer) {
+        this(answer.code(), answer.message());
+    }
 }

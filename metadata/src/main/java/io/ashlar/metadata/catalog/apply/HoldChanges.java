@@ -1,0 +1,37 @@
+package io.ashlar.metadata.catalog.apply;
+
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
+import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.HoldRow;
+import io.ashlar.metadata.model.SnapshotKey;
+import io.ashlar.metadata.table.Tables;
+
+/** Applies the events that place and release holds on snapshots. */
+final class HoldChanges {
+
+    private HoldChanges() {}
+
+    static ApplyResult held(Tables tables, Event.SnapshotHeld e) {
+        HoldRow row = e.row();
+        if (tables.snapshots().get(row.snapshot()).filter(snapshot -> !snapshot.deleted()).isEmpty()
+                || (e.renewal() && tables.holds().get(row.id()).isEmpty())) {
+            return new Stale("hold " + row.id() + " or its snapshot is gone");
+        }
+        tables.holds().put(row.id(), row);
+        return new Applied(new Answer.Done());
+    }
+
+    static ApplyResult released(Tables tables, Event.HoldReleased e) {
+        tables.holds().remove(e.id());
+        return new Applied(new Answer.Done());
+    }
+
+    /** Removes the holds on a snapshot that is being deleted. */
+    static void forget(Tables tables, SnapshotKey snapshot) {
+        tables.holds().rows().stream()
+                .filter(row -> row.snapshot().equals(snapshot))
+                .forEach(row -> tables.holds().remove(row.id()));
+    }
+}

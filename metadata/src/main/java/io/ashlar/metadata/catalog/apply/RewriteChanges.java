@@ -1,0 +1,86 @@
+package io.ashlar.metadata.catalog.apply;
+
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
+import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.rules.RewriteRule;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Tables;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Applies the events of rewrites. A rewrite's row, publication and label change together. */
+final class RewriteChanges {
+
+    private RewriteChanges() {}
+
+    static ApplyResult started(Tables tables, Event.RewriteStarted e) {
+        Optional<VolumeRow> found =
+                tables.volumes()
+                        .get(e.row().volume())
+                        .filter(row ->
+                                !row.deleted()
+                                        && row.publications().changes() == e.publicationChanges());
+        if (found.isEmpty() || !RewriteRule.hasSource(tables, e.row())) {
+            return new Stale("volume " + e.row().volume() + " or its snapshot changed");
+        }
+        VolumeRow volume = found.get();
+        RewriteRow row =
+                tables.rewrites()
+                        .get(volume.id())
+                        .map(before -> before.takenOverBy(e.row()))
+                        .orElse(e.row());
+        Map<String, String> labels = new HashMap<>(volume.labels());
+        labels.put(RewriteRow.LABEL, row.source().description());
+        Publications exclusive =
+                new Publications(e.publicationChanges(), List.of())
+                        .with(RewriteRow.NODE, false, false);
+        tables.volumes().put(volume.id(), volume.published(exclusive).withLabels(labels));
+        tables.rewrites().put(volume.id(), row);
+        return new Applied(new Answer.Rewrites(List.of(row), false, row.updatedAtMillis()));
+    }
+
+    static ApplyResult updated(Tables tables, Event.RewriteUpdated e) {
+        Optional<RewriteRow> row =
+                RewriteRule.current(tables, e.volume(), e.attempt())
+                        .filter(before -> before.progress().version() < e.progress().version())
+                        .filter(before ->
+                                RewriteRule.notReady(tables, before, e.progress()).isEmpty());
+        if (row.isEmpty()) {
+            return new Stale("the rewrite of volume " + e.volume() + " or its snapshots changed");
+        }
+        tables.rewrites().put(e.volume(), row.get().updated(e.progress(), e.atMillis()));
+        return new Applied(new Answer.Done());
+    }
+
+    static ApplyResult ended(Tables tables, Event.RewriteEnded e) {
+        Optional<RewriteRow> row = RewriteRule.current(tables, e.volume(), e.attempt());
+        if (row.isEmpty()) {
+            return new Stale("the rewrite of volume " + e.volume() + " changed");
+        }
+        tables.requests().put(e.attempt(), e.volume());
+        if (e.end() == RewriteRow.End.FINISHED) {
+            tables.requests().put(row.get().id(), e.volume());
+        }
+        remove(tables, tables.volumes().get(e.volume()).orElseThrow());
+        return new Applied(new Answer.Done());
+    }
+
+    /** Removes a volume's rewrite, if it has one, and returns the volume's row after that. */
+    static VolumeRow remove(Tables tables, VolumeRow volume) {
+        if (tables.rewrites().get(volume.id()).isEmpty()) {
+            return volume;
+        }
+        Map<String, String> labels = new HashMap<>(volume.labels());
+        labels.remove(RewriteRow.LABEL);
+        VolumeRow now = volume.published(volume.publications().empty()).withLabels(labels);
+        tables.volumes().put(volume.id(), now);
+        tables.rewrites().remove(volume.id());
+        return now;
+    }
+}

@@ -1,0 +1,66 @@
+package io.ashlar.metadata.catalog.plan;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.plan.Decision.Answered;
+import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.rules.HoldRule;
+import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.HoldRow;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.Utf8;
+import io.ashlar.metadata.table.TablesView;
+import java.util.Optional;
+
+/** Validates the commands that place and release holds, and turns them into log events. */
+final class HoldPlans {
+
+    private static final int MAX_OWNER = 300;
+
+    private HoldPlans() {}
+
+    static Decision hold(TablesView tables, LeaderView leader, Command.HoldSnapshot c) {
+        HoldRow row = c.row();
+        SnapshotRow snapshot =
+                tables.snapshots()
+                        .get(row.snapshot())
+                        .filter(found -> found.taken() && !found.deleted())
+                        .orElseThrow(() ->
+                                new Refusal(
+                                        ErrorCode.NOT_FOUND, "the snapshot was deleted meanwhile"));
+        // Refuses the snapshot of a backup schedule's run, which is deleted when that run ends.
+        SnapshotPlans.snapshot(
+                tables, tables.volumes().get(snapshot.volume()).orElseThrow(), snapshot.name());
+        Optional<HoldRow> before = tables.holds().get(row.id());
+        if (before.isEmpty() && c.renewal()) {
+            throw new Refusal(ErrorCode.NOT_FOUND, "hold %s was released".formatted(row.id()));
+        }
+        if (before.filter(held -> !held.snapshot().equals(row.snapshot())).isPresent()) {
+            throw new Refusal(
+                    ErrorCode.CONFLICT, "hold %s is on another snapshot".formatted(row.id()));
+        }
+        if (before.isEmpty() && tables.holds().rows().size() >= HoldRule.MAX_HOLDS) {
+            throw new Refusal(
+                    ErrorCode.CONFLICT,
+                    "there are %d holds, which is the maximum: see 'ashlar hold list'"
+                            .formatted(HoldRule.MAX_HOLDS));
+        }
+        return new Proposed(
+                new Event.SnapshotHeld(
+                        new HoldRow(
+                                row.id(),
+                                row.snapshot(),
+                                Utf8.oneLine(row.owner(), MAX_OWNER),
+                                leader.clockMillis()),
+                        c.renewal()));
+    }
+
+    static Decision release(TablesView tables, Command.ReleaseHold c) {
+        return tables.holds().get(c.id()).isEmpty()
+                ? new Answered(new Answer.Done())
+                : new Proposed(new Event.HoldReleased(c.id()));
+    }
+}

@@ -1,0 +1,122 @@
+package io.ashlar.metadata.catalog.rules;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.Hold;
+import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.SnapshotKey;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Checks every event against the rewrites and holds, so that no command needs a check of its own.
+ * The leader checks an event when it plans it. Every peer checks it again when it applies it,
+ * because a rewrite or a hold may have begun in between.
+ */
+public final class Conflicts {
+
+    private Conflicts() {}
+
+    /** Returns the refusal of an event that is being planned, if it conflicts. */
+    public static Optional<Answer.Rejected> whenPlanned(
+            TablesView tables, Event event, long nowMillis) {
+        return rewritten(tables, event)
+                .or(() -> holds(tables, event, nowMillis).findFirst().map(HoldRule::refusal));
+    }
+
+    /**
+     * Returns the reason why an event is stale, if it conflicts. Earlier versions must reach the
+     * same result, so this counts only the rows that they cannot have. It has no clock, so a
+     * process's hold does not prevent a requested deletion here.
+     */
+    public static Optional<Answer.Rejected> whenApplied(TablesView tables, Event event) {
+        return rewritten(tables, event)
+                .or(() ->
+                        holds(tables, event, Long.MIN_VALUE / 2)
+                                .filter(hold ->
+                                        hold.kind() == Hold.Kind.REWRITE
+                                                || hold.kind() == Hold.Kind.PROCESS)
+                                .findFirst()
+                                .map(HoldRule::refusal));
+    }
+
+    private static Optional<Answer.Rejected> rewritten(TablesView tables, Event event) {
+        return needsWholeVolume(tables, event)
+                .flatMap(volume -> RewriteRule.busy(tables, volume).stream())
+                .findFirst()
+                .map(reason -> new Answer.Rejected(ErrorCode.IN_USE, reason));
+    }
+
+    /** Returns the volumes whose rewrite the event would expose or disturb. */
+    private static Stream<VolumeId> needsWholeVolume(TablesView tables, Event event) {
+        return switch (event) {
+            case Event.SnapshotsPlanned e ->
+                    e.snapshots().stream()
+                            .filter(row -> !keepsPrevious(tables, row))
+                            .map(SnapshotRow::volume);
+            case Event.ScheduleFired e -> e.snapshots().stream().map(SnapshotRow::volume);
+            case Event.JobStarted e -> e.snapshots().stream().map(SnapshotRow::volume);
+            case Event.VolumePublished e -> Stream.of(e.volume());
+            case Event.VolumeGrown e -> Stream.of(e.volume());
+            case Event.VolumeRenamed e -> Stream.of(e.volume());
+            case Event.VolumeLabelled e
+                    when !Objects.equals(
+                            e.expected().get(RewriteRow.LABEL), e.next().get(RewriteRow.LABEL)) ->
+                    Stream.of(e.volume());
+            default -> Stream.empty();
+        };
+    }
+
+    private static boolean keepsPrevious(TablesView tables, SnapshotRow snapshot) {
+        return tables.rewrites()
+                .get(snapshot.volume())
+                .filter(row -> !row.progress().mixed() && row.previous().equals(snapshot.name()))
+                .isPresent();
+    }
+
+    /** Returns the holds that prevent the event's deletions of snapshots. */
+    private static Stream<Hold> holds(TablesView tables, Event event, long nowMillis) {
+        HoldRule.Deletion deletion =
+                event instanceof Event.SnapshotExpired e
+                        ? e.device().isEmpty()
+                                ? HoldRule.Deletion.RETENTION
+                                : HoldRule.Deletion.SPACE
+                        : HoldRule.Deletion.REQUESTED;
+        return deleted(tables, event)
+                .flatMap(row -> HoldRule.preventing(tables, row, deletion, nowMillis).stream());
+    }
+
+    private static Stream<SnapshotRow> deleted(TablesView tables, Event event) {
+        return switch (event) {
+            case Event.SnapshotDeleted e ->
+                    tables.snapshots().get(new SnapshotKey(e.volume(), e.snapshot())).stream();
+            case Event.SnapshotExpired e ->
+                    tables.snapshots().get(new SnapshotKey(e.volume(), e.snapshot())).stream();
+            case Event.ScheduleRemoved e when e.snapshots() ->
+                    tables.snapshots().rows().stream()
+                            .filter(row -> row.schedule() == e.schedule());
+            default -> Stream.empty();
+        };
+    }
+
+    /**
+     * Returns the refusal of a volume's deletion without force, if a running process needs the
+     * volume or the snapshots that go with it. An interrupted rewrite ends with its volume.
+     */
+    public static Optional<Answer.Rejected> ofDeletion(
+            TablesView tables, VolumeId volume, boolean keepSnapshots, long nowMillis) {
+        if (tables.rewrites().get(volume).filter(row -> row.running(nowMillis)).isPresent()) {
+            return RewriteRule.busy(tables, volume)
+                    .map(reason -> new Answer.Rejected(ErrorCode.HELD, reason));
+        }
+        return HoldRule.list(tables, Optional.of(volume), nowMillis).stream()
+                .filter(hold -> !keepSnapshots && hold.kind() == Hold.Kind.PROCESS && hold.active())
+                .findFirst()
+                .map(HoldRule::refusal);
+    }
+}

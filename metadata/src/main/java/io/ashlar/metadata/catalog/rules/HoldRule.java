@@ -1,0 +1,145 @@
+package io.ashlar.metadata.catalog.rules;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.model.Hold;
+import io.ashlar.metadata.model.HoldRow;
+import io.ashlar.metadata.model.RewriteProgress;
+import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.RewriteSource;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The one place that knows which snapshots are still needed, and which deletions that prevents. A
+ * feature that reads a snapshot for a long time adds its hold in {@link #on}.
+ */
+public final class HoldRule {
+
+    /** The maximum number of holds that processes have placed, and the maximum length of a list. */
+    public static final int MAX_HOLDS = 10_000;
+
+    /** The reasons to delete a snapshot. */
+    public enum Deletion {
+        /** A user has asked for it. */
+        REQUESTED,
+        /** Its schedule has enough newer snapshots. */
+        RETENTION,
+        /** A device is nearly full. */
+        SPACE
+    }
+
+    private HoldRule() {}
+
+    /** Returns the holds that prevent this deletion of a snapshot. */
+    public static List<Hold> preventing(
+            TablesView tables, SnapshotRow snapshot, Deletion deletion, long nowMillis) {
+        return on(tables, snapshot, tables.holds().rows(), nowMillis).stream()
+                .filter(hold -> prevents(hold, deletion))
+                .toList();
+    }
+
+    /** Whether no hold prevents this automatic deletion. That never depends on the time. */
+    public static boolean allows(TablesView tables, SnapshotRow snapshot, Deletion deletion) {
+        return preventing(tables, snapshot, deletion, 0).isEmpty();
+    }
+
+    private static boolean prevents(Hold hold, Deletion deletion) {
+        return switch (hold.kind()) {
+            case REWRITE -> true;
+            case PROCESS -> hold.active() || deletion != Deletion.REQUESTED;
+            // A user can end these by deleting the volume, or the published snapshot.
+            case BACKUP_SCHEDULE, PUBLICATION -> deletion != Deletion.REQUESTED;
+            // The clones keep the data, so the deletion would free no space.
+            case CLONE -> deletion == Deletion.SPACE;
+        };
+    }
+
+    /** Lists the holds on the snapshots of one volume, or of all. */
+    public static List<Hold> list(TablesView tables, Optional<VolumeId> volume, long nowMillis) {
+        List<HoldRow> placed = tables.holds().rows();
+        return volume
+                .map(id -> Views.snapshots(tables, id))
+                .orElseGet(() -> tables.snapshots().rows())
+                .stream()
+                .flatMap(snapshot -> on(tables, snapshot, placed, nowMillis).stream())
+                .limit(MAX_HOLDS)
+                .toList();
+    }
+
+    private static List<Hold> on(
+            TablesView tables, SnapshotRow snapshot, List<HoldRow> placed, long nowMillis) {
+        String name = Views.name(tables, snapshot.volume()) + "@" + snapshot.name();
+        List<Hold> holds = new ArrayList<>();
+        tables.rewrites()
+                .get(snapshot.volume())
+                .filter(row -> needs(row, snapshot))
+                .ifPresent(row ->
+                        holds.add(
+                                new Hold(
+                                        name,
+                                        Hold.Kind.REWRITE,
+                                        "",
+                                        "the " + row.source().description(),
+                                        row.running(nowMillis))));
+        for (HoldRow row : placed) {
+            if (row.snapshot().equals(snapshot.key())) {
+                holds.add(
+                        new Hold(
+                                name,
+                                Hold.Kind.PROCESS,
+                                row.id().toString(),
+                                row.owner(),
+                                row.active(nowMillis)));
+            }
+        }
+        if (!snapshot.deleted() && JobRule.owns(tables, snapshot)) {
+            holds.add(
+                    new Hold(
+                            name,
+                            Hold.Kind.BACKUP_SCHEDULE,
+                            "",
+                            "backup schedule " + snapshot.schedule(),
+                            true));
+        }
+        if (!snapshot.deleted()) {
+            snapshot.publications()
+                    .rows()
+                    .forEach(row ->
+                            holds.add(new Hold(name, Hold.Kind.PUBLICATION, "", row.node(), true)));
+        }
+        if (snapshot.heirs() > 0) {
+            holds.add(new Hold(name, Hold.Kind.CLONE, "", "its clones", true));
+        }
+        return holds;
+    }
+
+    private static boolean needs(RewriteRow row, SnapshotRow snapshot) {
+        boolean previous =
+                row.progress().mixed()
+                        && row.progress().undo() == RewriteProgress.Undo.SNAPSHOT
+                        && snapshot.name().equals(row.previous());
+        return !snapshot.deleted()
+                && (previous || RewriteSource.ofSnapshot(snapshot).equals(row.source()));
+    }
+
+    /**
+     * Returns the refusal of a deletion that this hold prevents. It is {@code HELD} if it ends once
+     * the owner's heartbeats stop.
+     */
+    public static Answer.Rejected refusal(Hold hold) {
+        String remedy =
+                hold.kind() == Hold.Kind.REWRITE
+                        ? "finish or undo that first, see 'ashlar rewrite list'"
+                        : "wait until that ends, or see 'ashlar hold list'";
+        return new Answer.Rejected(
+                hold.kind() == Hold.Kind.PROCESS && hold.active()
+                        ? ErrorCode.HELD
+                        : ErrorCode.IN_USE,
+                "snapshot '%s' is held by %s: %s".formatted(hold.snapshot(), hold.owner(), remedy));
+    }
+}

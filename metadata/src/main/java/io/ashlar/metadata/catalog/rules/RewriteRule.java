@@ -1,0 +1,104 @@
+package io.ashlar.metadata.catalog.rules;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.Reservation;
+import io.ashlar.metadata.model.RewriteProgress;
+import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.RewriteSource;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/** Lookups on rewrites, shared by planning, applying and queries. */
+public final class RewriteRule {
+
+    private RewriteRule() {}
+
+    /** Returns a volume's rewrite if this is its current attempt. */
+    public static Optional<RewriteRow> current(TablesView tables, VolumeId volume, UUID attempt) {
+        return tables.rewrites().get(volume).filter(row -> row.attempt().equals(attempt));
+    }
+
+    /** Answers a query. */
+    public static Answer answer(TablesView tables, Query.ListRewrites q, long nowMillis) {
+        return new Answer.Rewrites(
+                q.volume()
+                        .map(id -> tables.rewrites().get(id).stream().toList())
+                        .orElseGet(() -> tables.rewrites().rows()),
+                q.volume().isPresent() && q.id().flatMap(tables.requests()::get).equals(q.volume()),
+                nowMillis);
+    }
+
+    /** Returns the space that rewrites have reserved, whether they run or are interrupted. */
+    public static Map<MirrorId, Reservation> reservations(TablesView tables) {
+        Map<MirrorId, Reservation> reservations = new HashMap<>();
+        for (RewriteRow row : tables.rewrites().rows()) {
+            List<ExtentId> extents = tables.volumes().get(row.volume()).orElseThrow().extents();
+            for (int index = 0; index < extents.size(); index++) {
+                Reservation reservation = row.progress().reservation(index);
+                if (reservation.totalBytes() > 0) {
+                    tables.extents()
+                            .get(extents.get(index))
+                            .orElseThrow()
+                            .mirrors()
+                            .forEach(mirror -> reservations.put(mirror, reservation));
+                }
+            }
+        }
+        return reservations;
+    }
+
+    /** Returns the reason why a volume cannot be used, if it has a rewrite. */
+    public static Optional<String> busy(TablesView tables, VolumeId volume) {
+        return tables.rewrites()
+                .get(volume)
+                .flatMap(_ -> RewriteRow.refusal(tables.volumes().get(volume).orElseThrow()));
+    }
+
+    /** Whether a rewrite's source, if that is a snapshot, is taken and not deleted. */
+    public static boolean hasSource(TablesView tables, RewriteRow row) {
+        return row.source().kind() != RewriteSource.Kind.REVERT
+                || Views.namedSnapshots(tables, row.volume()).stream()
+                        .anyMatch(snapshot ->
+                                snapshot.taken()
+                                        && RewriteSource.ofSnapshot(snapshot).equals(row.source()));
+    }
+
+    /**
+     * Returns the reason why a rewrite cannot take this step, if the step is its first write. A
+     * snapshot that was requested earlier must be taken first, or it would get mixed content.
+     */
+    public static Optional<Answer.Rejected> notReady(
+            TablesView tables, RewriteRow row, RewriteProgress next) {
+        if (row.progress().mixed() || !next.mixed()) {
+            return Optional.empty();
+        }
+        String volume = Views.name(tables, row.volume());
+        List<SnapshotRow> snapshots = Views.namedSnapshots(tables, row.volume());
+        if (!snapshots.stream().allMatch(SnapshotRow::taken)) {
+            return Optional.of(
+                    new Answer.Rejected(
+                            ErrorCode.UNAVAILABLE,
+                            "a snapshot of volume '%s' is not taken yet".formatted(volume)));
+        }
+        if (next.undo() == RewriteProgress.Undo.SNAPSHOT
+                && snapshots.stream()
+                        .noneMatch(snapshot -> snapshot.name().equals(row.previous()))) {
+            return Optional.of(
+                    new Answer.Rejected(
+                            ErrorCode.CONFLICT,
+                            "snapshot '%s@%s' was deleted meanwhile"
+                                    .formatted(volume, row.previous())));
+        }
+        return Optional.empty();
+    }
+}

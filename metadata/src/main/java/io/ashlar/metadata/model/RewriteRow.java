@@ -1,0 +1,122 @@
+package io.ashlar.metadata.model;
+
+import io.ashlar.common.api.Internal;
+import io.ashlar.common.id.VolumeId;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * A revert, restore or import that has started and not ended. While it exists, the volume is
+ * published to {@link #NODE} alone, and has the label {@link #LABEL}. Each attempt gets a new
+ * publication, which fences the earlier ones.
+ *
+ * @param id an idempotency key, which also identifies the hold on a backup in its store
+ * @param previous the name of the snapshot that keeps the previous content, if the rewrite has one
+ * @param replaced whether an earlier attempt wrote from another source, so that any block may have
+ *     changed
+ * @param imported whether the row comes from an export of the tables. The rewrite may have ended
+ *     since that export
+ * @param attempt the id of the current attempt
+ * @param owner the process that makes this attempt, for display
+ * @param updatedAtMillis the leader's clock at the attempt's last heartbeat, in ms since 1970
+ */
+@Internal
+public record RewriteRow(
+        VolumeId volume,
+        UUID id,
+        RewriteSource source,
+        String previous,
+        boolean replaced,
+        boolean imported,
+        UUID attempt,
+        String owner,
+        RewriteProgress progress,
+        long updatedAtMillis) {
+
+    /** The node to which a volume is published during a rewrite. */
+    public static final String NODE = "ashlar.io/rewrite";
+
+    /** The label that describes a volume's rewrite. */
+    public static final String LABEL = "ashlar.io/rewriting";
+
+    /** The ways in which a rewrite ends. */
+    public enum End {
+        FINISHED,
+        /** The volume has its previous content. */
+        UNDONE,
+        /** The operator has accepted whatever the volume contains. */
+        ABANDONED
+    }
+
+    /** Creates the row for an attempt that is to start. */
+    public static RewriteRow of(
+            VolumeId volume,
+            UUID id,
+            RewriteSource source,
+            String previous,
+            RewriteProgress.Undo undo,
+            UUID attempt,
+            String owner) {
+        return new RewriteRow(
+                volume,
+                id,
+                source,
+                previous,
+                false,
+                false,
+                attempt,
+                owner,
+                RewriteProgress.preparing(undo),
+                0);
+    }
+
+    /** Returns the description of a volume's rewrite, if it has one. */
+    public static Optional<String> describe(VolumeRow volume) {
+        return volume.publications().of(NODE).map(_ -> volume.labels().get(LABEL));
+    }
+
+    /** Returns the message for a request that a volume's rewrite prevents, if it has one. */
+    public static Optional<String> refusal(VolumeRow volume) {
+        return describe(volume)
+                .map(what ->
+                        "volume '%s' is being rewritten (%s): wait until that ends, or see 'ashlar rewrite list'"
+                                .formatted(volume.name(), what));
+    }
+
+    /**
+     * Whether the current attempt has neither reported a failure nor stopped sending heartbeats.
+     */
+    public boolean running(long nowMillis) {
+        return progress.failure().isEmpty() && Liveness.isRecent(updatedAtMillis, nowMillis);
+    }
+
+    /**
+     * Returns the row after a further attempt has started. The way back stays that of the first
+     * attempt.
+     */
+    public RewriteRow takenOverBy(RewriteRow next) {
+        return new RewriteRow(
+                volume,
+                next.id,
+                next.source,
+                previous,
+                progress.mixed() && (replaced || !source.sameContent(next.source)),
+                false,
+                next.attempt,
+                next.owner,
+                progress.resumed(),
+                next.updatedAtMillis);
+    }
+
+    /** Returns the row after a heartbeat. */
+    public RewriteRow updated(RewriteProgress next, long atMillis) {
+        return new RewriteRow(
+                volume, id, source, previous, replaced, imported, attempt, owner, next, atMillis);
+    }
+
+    /** Returns the row for tables that are imported from an export. */
+    public RewriteRow asImported() {
+        return new RewriteRow(
+                volume, id, source, previous, replaced, true, attempt, owner, progress, 0);
+    }
+}

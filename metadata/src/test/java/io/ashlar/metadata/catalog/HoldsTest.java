@@ -1,0 +1,178 @@
+package io.ashlar.metadata.catalog;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.SnapshotId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.Hold;
+import io.ashlar.metadata.model.HoldRow;
+import io.ashlar.metadata.model.Liveness;
+import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.RewriteSource;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumePolicy;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** Neither retention nor a full device deletes a snapshot that is still needed. */
+class HoldsTest {
+
+    private static final long HOUR = 3_600_000;
+
+    private final ApiCluster cluster = new ApiCluster();
+    private final VolumeId db = cluster.make("db");
+    private final long schedule =
+            ((Answer.Schedules) cluster.accepted(ApiCluster.schedule("db")))
+                    .schedules()
+                    .getFirst()
+                    .id();
+    private final SnapshotRow oldest = fire();
+    private final Schedules schedules = new Schedules();
+    private final UUID id = UUID.randomUUID();
+
+    private SnapshotRow fire() {
+        cluster.now += HOUR;
+        cluster.accepted(new Command.FireSchedule(schedule, cluster.now, cluster.now));
+        return takePlanned();
+    }
+
+    private SnapshotRow takePlanned() {
+        cluster.take(db, cluster.tables.snapshots().rows().getLast().id());
+        return cluster.tables.snapshots().rows().getLast();
+    }
+
+    private Command hold(boolean renewal) {
+        return new Command.HoldSnapshot(new HoldRow(id, oldest.key(), "a backup", 0), renewal);
+    }
+
+    /** Returns the snapshots that the leader would delete now. */
+    private List<SnapshotId> expired(boolean full) {
+        ServerReport report =
+                new ServerReport(
+                        "",
+                        List.of(),
+                        List.of(
+                                new ServerReport.DeviceSpace(
+                                        Cluster.device(1), Cluster.GIB, full ? 0 : Cluster.GIB)));
+        cluster.now += 60_000;
+        return schedules
+                .due(
+                        cluster.tables,
+                        Map.of(Cluster.server(1), report),
+                        cluster.now,
+                        cluster.now * 1_000_000)
+                .stream()
+                .filter(Command.ExpireSnapshot.class::isInstance)
+                .map(command -> ((Command.ExpireSnapshot) command).snapshot())
+                .toList();
+    }
+
+    private List<Hold> holds() {
+        return ((Answer.Holds) cluster.catalog.ask(new Query.ListHolds(Optional.empty()))).holds();
+    }
+
+    @Test
+    void theSourceOfARevertOutlivesAFullDeviceAndItsSchedule() {
+        SnapshotRow second = fire();
+        fire();
+        RewriteAttempt revert = new RewriteAttempt(cluster.tables, db);
+        Event planned = cluster.plan(new Command.ExpireSnapshot(db, oldest.id(), ""));
+        cluster.accepted(revert.start(RewriteSource.ofSnapshot(oldest), false));
+
+        assertFalse(cluster.applies(planned));
+        assertEquals(List.of(second.id()), expired(true));
+        cluster.refused(ErrorCode.IN_USE, new Command.RemoveSchedule(schedule, true));
+
+        cluster.accepted(revert.end(RewriteRow.End.UNDONE));
+        assertEquals(List.of(oldest.id()), expired(false));
+    }
+
+    @Test
+    void aHoldWhoseOwnerHasGoneIsListedAndKeepsTheSnapshotUntilItIsReleased() {
+        fire();
+        fire();
+        cluster.accepted(hold(false));
+        assertEquals(List.of(true), holds().stream().map(Hold::active).toList());
+
+        assertEquals(List.of(), expired(false));
+        assertEquals(
+                List.of(
+                        new Hold(
+                                "db@" + oldest.name(),
+                                Hold.Kind.PROCESS,
+                                id.toString(),
+                                "a backup",
+                                false)),
+                holds());
+
+        cluster.accepted(new Command.ReleaseHold(id));
+        cluster.refused(ErrorCode.NOT_FOUND, hold(true));
+        assertEquals(List.of(oldest.id()), expired(false));
+    }
+
+    @Test
+    void aUserCanDeleteAHeldSnapshotOnceItsOwnerHasGone() {
+        Command delete = new Command.DeleteSnapshot("db", oldest.name());
+        cluster.accepted(hold(false));
+        cluster.now += Liveness.TIMEOUT.toMillis() - 1;
+        cluster.accepted(hold(true));
+        cluster.now += Liveness.TIMEOUT.toMillis() - 1;
+        cluster.refused(ErrorCode.HELD, delete);
+        cluster.refused(ErrorCode.HELD, new Command.DeleteVolume("db", false, true));
+        Event renewal = cluster.plan(hold(true));
+
+        cluster.now++;
+        cluster.accepted(delete);
+
+        assertFalse(cluster.applies(renewal));
+        assertEquals(List.of(), cluster.tables.holds().rows());
+    }
+
+    @Test
+    void aFullDeviceSparesTheSnapshotsOfBackupsAndClones() {
+        cluster.accepted(
+                new Command.CloneSnapshot(
+                        UUID.randomUUID(),
+                        "db",
+                        oldest.name(),
+                        "clone",
+                        0,
+                        new VolumePolicy(3, 1)));
+        long job = ((Answer.Jobs) cluster.accepted(ApiCluster.job("db"))).jobs().getFirst().id();
+        cluster.accepted(new Command.RegisterRunner(1, "runner"));
+        cluster.accepted(new Command.StartJob(job, 0, 1, cluster.now));
+        takePlanned();
+
+        assertEquals(List.of(), expired(true));
+        assertEquals(
+                List.of(Hold.Kind.CLONE, Hold.Kind.BACKUP_SCHEDULE),
+                holds().stream().map(Hold::kind).toList());
+    }
+
+    @Test
+    void retentionSparesASnapshotThatAHostReads() {
+        fire();
+        fire();
+        cluster.accepted(
+                new Command.AdvertiseNvme(
+                        Cluster.holder(1, 1), Optional.of(new HostPort("127.0.0.1", 4420))));
+        String name = "db@" + oldest.name();
+        cluster.accepted(
+                new Command.PublishVolume(name, "nqn.2014-08.org.example:host", true, true));
+        assertEquals(List.of(), expired(false));
+
+        cluster.accepted(new Command.UnpublishVolume(name, "", 0));
+        assertEquals(List.of(oldest.id()), expired(false));
+    }
+}
