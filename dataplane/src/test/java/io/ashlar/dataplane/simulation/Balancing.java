@@ -18,6 +18,7 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.MirrorMove;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.SpaceLimits;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -147,7 +148,7 @@ final class Balancing {
         return !Availability.isOnline(tables(), move.to())
                 || world.drains(move.to())
                 || target.draining()
-                || freeBytes(target, reports) < MIRROR_BYTES
+                || freeBytes(target, reports) < new SpaceLimits(DEVICE_BYTES).headroomBytes()
                 || (move.reason() == MirrorMove.Reason.DRAIN && !device(move.from()).draining());
     }
 

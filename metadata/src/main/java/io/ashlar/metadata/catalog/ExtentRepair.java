@@ -5,8 +5,6 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.Availability;
-import io.ashlar.metadata.catalog.rules.Placement;
-import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MirrorMove;
@@ -26,7 +24,8 @@ import java.util.stream.Collectors;
 /**
  * Decides the next change to the list of one extent's mirrors, during one pass of {@link Repairs}.
  * It first adds a mirror, and removes the old one only when enough others are in sync. It never
- * removes a member of an in-sync set.
+ * removes a member of an in-sync set. A mirror is added only where there is space for it, and
+ * removed again if the space runs out before it is complete.
  *
  * <p>The mirrors that are not retiring are always on distinct servers. The coordinator relies on
  * that when it counts them.
@@ -40,7 +39,7 @@ final class ExtentRepair {
     private static final int MAX_MIRROR_FACTOR = 2;
 
     private final TablesView tables;
-    private final Placement placement;
+    private final RepairSpace.Pass space;
     private final Set<DeviceId> leaving;
     private final Set<DeviceId> suspect;
     private final Predicate<ExtentRow> hopeless;
@@ -54,12 +53,12 @@ final class ExtentRepair {
      */
     ExtentRepair(
             TablesView tables,
-            Placement placement,
+            RepairSpace.Pass space,
             Set<DeviceId> leaving,
             Set<DeviceId> suspect,
             Predicate<ExtentRow> hopeless) {
         this.tables = tables;
-        this.placement = placement;
+        this.space = space;
         this.leaving = leaving;
         this.suspect = suspect;
         this.hopeless = hopeless;
@@ -80,26 +79,27 @@ final class ExtentRepair {
         Optional<MirrorId> cancelled =
                 row.move().filter(move -> isCancelled(row, move)).map(MirrorMove::to);
         Optional<MirrorId> movedOut = cancelled.or(() -> row.move().map(MirrorMove::from));
+        List<MirrorId> abandoned = abandoned(row);
         List<MirrorId> staying =
                 onDistinctServers(
                         row,
                         row.mirrors().stream()
                                 .filter(m -> !movedOut.equals(Optional.of(m)) && !mustLeave(row, m))
+                                .filter(m -> !abandoned.contains(m))
                                 .toList());
         retireSurplus(row, wanted, staying);
         List<MirrorId> retiring = new ArrayList<>(row.mirrors());
         retiring.removeAll(staying);
         List<MirrorId> kept = kept(row, wanted, staying, cancelled);
+        kept.removeAll(abandoned);
         retiring.retainAll(kept);
+        Optional<MirrorId> source = row.move().map(MirrorMove::from).filter(retiring::contains);
+        Optional<DeviceId> sourceDevice = source.map(m -> at(m).device());
         Optional<DeviceId> addOn =
                 staying.size() < wanted && kept.size() < MAX_MIRROR_FACTOR * wanted
-                        ? placement
-                                .placeBeside(
-                                        volume.policy(), staying, volume.extentSize(row.index()))
-                                .map(DeviceRow::id)
+                        ? space.place(volume, row, staying, hasOneCopy(row), sourceDevice)
                         : Optional.empty();
-        Optional<MirrorId> source = row.move().map(MirrorMove::from).filter(retiring::contains);
-        if (source.isPresent() && addOn.equals(source.map(m -> at(m).device()))) {
+        if (source.isPresent() && addOn.equals(sourceDevice)) {
             // The device may lack the space for a second mirror of the extent. It keeps the one
             // that it has, which ends the move.
             retiring.remove(source.get());
@@ -129,10 +129,25 @@ final class ExtentRepair {
     }
 
     /**
+     * Returns the new mirrors that have run out of space, and would only keep it from clients. Like
+     * any stale mirror, they are dropped only while an in-sync mirror is reachable.
+     */
+    private List<MirrorId> abandoned(ExtentRow row) {
+        return row.mirrors().stream()
+                .filter(m -> isOutOfSpace(row, m) && !online(row).isEmpty())
+                .toList();
+    }
+
+    private boolean isOutOfSpace(ExtentRow row, MirrorId mirror) {
+        return space.isOutOfSpace(mirror) && !row.inSync().contains(mirror);
+    }
+
+    /**
      * A move whose new mirror is in sync is completed, unless that mirror must be replaced itself.
      */
     private boolean isCancelled(ExtentRow row, MirrorMove move) {
         return mustLeave(row, move.to())
+                || isOutOfSpace(row, move.to())
                 || (!row.inSync().contains(move.to())
                         && (suspect.contains(at(move.to()).device()) || hopeless.test(row)));
     }

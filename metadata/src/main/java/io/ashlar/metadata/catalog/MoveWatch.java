@@ -3,8 +3,8 @@ package io.ashlar.metadata.catalog;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.catalog.balance.MoveRule;
 import io.ashlar.metadata.catalog.rules.Eligibility;
+import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
@@ -77,7 +77,7 @@ final class MoveWatch {
                         && !Views.device(tables, move.from()).draining())
                 || report.devices().stream()
                         .anyMatch(space ->
-                                space.device().equals(target.id()) && MoveRule.isExhausted(space));
+                                space.device().equals(target.id()) && SpaceRule.exhausted(space));
     }
 
     private boolean hasStalled(VolumeId volume, MirrorId mirror, ServerReport report, long now) {

@@ -5,7 +5,6 @@ import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.catalog.rules.Placement;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ServerRow;
@@ -53,6 +52,7 @@ public final class Repairs {
 
     private final Outages outages = new Outages();
     private final MoveWatch moves = new MoveWatch();
+    private final RepairSpace space = new RepairSpace();
 
     /** The cursors for the next pass: in the unsettled index, and on each device. */
     private ExtentId next = FIRST;
@@ -64,6 +64,7 @@ public final class Repairs {
         next = FIRST;
         nextOn.clear();
         moves.restart();
+        space.restart();
     }
 
     /**
@@ -109,7 +110,7 @@ public final class Repairs {
                         tables,
                         new ExtentRepair(
                                 tables,
-                                Placement.over(tables, observed.view()),
+                                space.beginPass(tables, observed.view(), now),
                                 leaving(tables, now, grace),
                                 suspect,
                                 row -> moves.isHopeless(tables, observed.reports(), row, now)));

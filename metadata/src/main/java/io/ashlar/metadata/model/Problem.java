@@ -25,6 +25,9 @@ public record Problem(String kind, String subject, String message) {
     /** A resync or a flatten of the volume cannot finish, because a block is unreadable. */
     public static final String UNREADABLE = "block-unreadable";
 
+    /** A repair, resync or flatten of the volume waits until a device has enough free space. */
+    public static final String WAITS_FOR_SPACE = "waits-for-space";
+
     /** A scheduled snapshot of a volume was not taken. */
     public static final String SCHEDULE = "schedule";
 

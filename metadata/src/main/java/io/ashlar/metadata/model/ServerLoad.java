@@ -13,13 +13,15 @@ import java.util.List;
  * @param mirrors the allocated space of at most {@link #MAX_MIRRORS} of the server's mirrors
  * @param copying whether the server copies mirrors, or has copies queued
  * @param unreadable the data that blocks its copies, in at most {@link #MAX_UNREADABLE} ranges
+ * @param demand its background work that needs space
  */
 @Internal
 public record ServerLoad(
         List<DeviceLatency> devices,
         List<MirrorSize> mirrors,
         boolean copying,
-        List<UnreadableRange> unreadable) {
+        List<UnreadableRange> unreadable,
+        SpaceDemand demand) {
 
     /** The maximum number of mirrors in a report, which bounds the size of a heartbeat. */
     public static final int MAX_MIRRORS = 256;
@@ -51,23 +53,37 @@ public record ServerLoad(
         unreadable = List.copyOf(unreadable);
     }
 
+    /** Creates a load without a demand for space. */
+    public ServerLoad(
+            List<DeviceLatency> devices,
+            List<MirrorSize> mirrors,
+            boolean copying,
+            List<UnreadableRange> unreadable) {
+        this(devices, mirrors, copying, unreadable, SpaceDemand.NONE);
+    }
+
     /** Returns a copy with these latencies. */
     public ServerLoad withDevices(List<DeviceLatency> next) {
-        return new ServerLoad(next, mirrors, copying, unreadable);
+        return new ServerLoad(next, mirrors, copying, unreadable, demand);
     }
 
     /** Returns a copy with these mirror sizes. */
     public ServerLoad withMirrors(List<MirrorSize> next) {
-        return new ServerLoad(devices, next, copying, unreadable);
+        return new ServerLoad(devices, next, copying, unreadable, demand);
     }
 
     /** Returns a copy with this copy activity. */
     public ServerLoad withCopying(boolean next) {
-        return new ServerLoad(devices, mirrors, next, unreadable);
+        return new ServerLoad(devices, mirrors, next, unreadable, demand);
     }
 
     /** Returns a copy with these unreadable ranges. */
     public ServerLoad withUnreadable(List<UnreadableRange> next) {
-        return new ServerLoad(devices, mirrors, copying, next);
+        return new ServerLoad(devices, mirrors, copying, next, demand);
+    }
+
+    /** Returns a copy with this demand for space. */
+    public ServerLoad withDemand(SpaceDemand next) {
+        return new ServerLoad(devices, mirrors, copying, unreadable, next);
     }
 }

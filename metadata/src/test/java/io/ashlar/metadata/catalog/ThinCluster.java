@@ -14,6 +14,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.Availability;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceRow;
@@ -25,6 +26,7 @@ import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
+import io.ashlar.metadata.model.SpaceDemand;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
@@ -78,6 +80,9 @@ final class ThinCluster {
 
     /** The bytes on a device that belong to no mirror. */
     final Map<DeviceId, Long> foreign = new HashMap<>();
+
+    /** What each server reports of its work that needs space. */
+    final Map<ServerId, SpaceDemand> demands = new HashMap<>();
 
     /** The servers that run an earlier version. */
     final Set<ServerId> older = new HashSet<>();
@@ -227,6 +232,10 @@ final class ThinCluster {
         Balancer fresh = new Balancer();
         assertEquals(List.of(), fresh.due(tables, group(), now));
         return fresh.due(tables, group(), now + 10 * SECOND);
+    }
+
+    LeaderView leader() {
+        return group().view();
     }
 
     private GroupState group() {
@@ -379,6 +388,10 @@ final class ThinCluster {
         return older.contains(server)
                 ? report.withAbilities(ServerReport.ENCRYPTION)
                 : report.withAbilities(ServerReport.ABILITIES)
-                        .withLoad(ServerLoad.NONE.withMirrors(sizes));
+                        .withLoad(
+                                ServerLoad.NONE
+                                        .withMirrors(sizes)
+                                        .withDemand(
+                                                demands.getOrDefault(server, SpaceDemand.NONE)));
     }
 }

@@ -10,6 +10,8 @@ import io.ashlar.metadata.catalog.rules.DeviceFill;
 import io.ashlar.metadata.catalog.rules.Eligibility;
 import io.ashlar.metadata.catalog.rules.KeyHolders;
 import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.SpaceRule;
+import io.ashlar.metadata.catalog.rules.SpaceRule.Work;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
@@ -46,6 +48,9 @@ final class ClusterModel {
     /** The most unsettled extents to read. A cluster with more is being repaired. */
     private static final int MAX_UNSETTLED = 2048;
 
+    /** The reservations that the model takes from the space rule. It counts the moves itself. */
+    private static final Set<Work> OTHER_WORK = Set.of(Work.REWRITE, Work.RESYNC, Work.FLATTEN);
+
     static final ExtentId FIRST_EXTENT = new ExtentId(1);
     static final ExtentId LAST_EXTENT = new ExtentId(Long.MAX_VALUE);
 
@@ -70,13 +75,15 @@ final class ClusterModel {
         this.availability = new Availability(tables, leader.cutOff());
         tables.servers().scan(servers::put);
         Map<DeviceId, DeviceFill> fills = DeviceFill.of(leader.reports());
+        SpaceRule space = SpaceRule.of(tables, leader);
         tables.devices()
-                .scan((id, row) -> devices.put(id, model(row, Optional.ofNullable(fills.get(id)))));
+                .scan((id, row) ->
+                        devices.put(id, model(row, Optional.ofNullable(fills.get(id)), space)));
         readUnsettled();
         running.forEach(transfer -> expect(transfer, true));
     }
 
-    private DeviceModel model(DeviceRow row, Optional<DeviceFill> fill) {
+    private DeviceModel model(DeviceRow row, Optional<DeviceFill> fill, SpaceRule space) {
         ServerRow server = Objects.requireNonNull(servers.get(row.server()));
         return new DeviceModel(
                 row,
@@ -86,6 +93,7 @@ final class ClusterModel {
                         && !availability.missing().contains(row.id()),
                 fill.map(DeviceFill::usedBytes).orElse(0L),
                 fill.map(DeviceFill::freeBytes).orElse(0L),
+                fill.isPresent() ? space.available(row.id(), OTHER_WORK) : 0,
                 usage(row.id()).bytes());
     }
 

@@ -35,6 +35,9 @@ final class DeviceModel {
     /** The used and the free bytes together, which is less than the formatted capacity. */
     final long usableBytes;
 
+    /** What the space rule allows moves to take, if none were running. */
+    private final long spareBytes;
+
     private long allocatedBytes;
     private long arrivingBytes;
     private long leavingBytes;
@@ -46,12 +49,14 @@ final class DeviceModel {
             boolean available,
             long usedBytes,
             long freeBytes,
+            long spareBytes,
             long allocatedBytes) {
         this.row = row;
         this.zone = zone;
         this.available = available;
         this.usedBytes = usedBytes;
         this.usableBytes = Math.max(1, usedBytes + freeBytes);
+        this.spareBytes = spareBytes;
         this.allocatedBytes = allocatedBytes;
     }
 
@@ -79,6 +84,11 @@ final class DeviceModel {
     /** Returns the free bytes that remain when the arriving mirrors are complete. */
     long freeAsTarget() {
         return usableBytes - usedBytes - arrivingBytes;
+    }
+
+    /** Returns the bytes that another move may take. */
+    long spareAsTarget() {
+        return spareBytes - arrivingBytes;
     }
 
     /** Returns these bytes as a fraction of the device. */

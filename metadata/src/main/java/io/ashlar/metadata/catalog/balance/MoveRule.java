@@ -6,22 +6,15 @@ import io.ashlar.metadata.catalog.rules.DeviceFill;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.MirrorMove.Reason;
-import io.ashlar.metadata.model.ServerReport;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
 /** The conditions that the target of a move must meet. */
-public final class MoveRule {
+final class MoveRule {
 
     /** A device from this fill on is relieved even while the balancer is paused. */
     static final double NEARLY_FULL = DeviceFill.HIGH;
-
-    /** A move must leave this share of its target free. */
-    private static final double RESERVE = 0.05;
-
-    /** The least reserve. A resync copies 1 MiB at a time. */
-    private static final long MIN_RESERVE_BYTES = 4L << 20;
 
     /** Why a device cannot take a mirror. Later constants apply to more suitable devices. */
     enum Obstacle {
@@ -35,15 +28,6 @@ public final class MoveRule {
     }
 
     private MoveRule() {}
-
-    /** Whether a target has used up half of the reserve, so that moves to it are cancelled. */
-    public static boolean isExhausted(ServerReport.DeviceSpace target) {
-        return target.freeBytes() < reserve(target.usedBytes() + target.freeBytes()) / 2;
-    }
-
-    private static long reserve(long usableBytes) {
-        return Math.max(MIN_RESERVE_BYTES, (long) (usableBytes * RESERVE));
-    }
 
     /** Returns what prevents a move, if anything. */
     static Optional<Obstacle> obstacle(MirrorModel mirror, DeviceModel target, Reason reason) {
@@ -66,7 +50,7 @@ public final class MoveRule {
             return Optional.of(Obstacle.OVERCOMMITTED);
         }
         boolean optional = reason == Reason.CLASS || reason == Reason.ZONE;
-        return target.freeAsTarget() - mirror.bytes() < reserve(target.usableBytes)
+        return mirror.bytes() > target.spareAsTarget()
                         || (optional
                                 && target.fillAsTarget() + target.share(mirror.bytes())
                                         >= NEARLY_FULL)
@@ -114,7 +98,7 @@ public final class MoveRule {
                         .max(
                                 Comparator.comparing((DeviceModel target) ->
                                                 obstacle(mirror, target, reason).orElseThrow())
-                                        .thenComparingLong(DeviceModel::freeAsTarget))
+                                        .thenComparingLong(DeviceModel::spareAsTarget))
                         .orElseThrow();
         Obstacle obstacle = obstacle(mirror, closest, reason).orElseThrow();
         String why =
@@ -140,7 +124,7 @@ public final class MoveRule {
                             "%s would be overcommitted to more than %d times its capacity"
                                     .formatted(closest, DeviceRow.OVERCOMMIT);
                     case SPACE ->
-                            "it needs %s, and %s has only %s free, part of which is kept in reserve"
+                            "it needs %s, and %s has only %s free, part of which is kept in reserve for clients and other work"
                                     .formatted(
                                             rounded(mirror.bytes()),
                                             closest,

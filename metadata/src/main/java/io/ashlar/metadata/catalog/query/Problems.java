@@ -1,11 +1,15 @@
 package io.ashlar.metadata.catalog.query;
 
+import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.rules.Availability;
+import io.ashlar.metadata.catalog.rules.CopyTargets;
+import io.ashlar.metadata.catalog.rules.CopyTargets.Choice;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Placement;
+import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
@@ -189,6 +193,7 @@ public final class Problems {
                 .sorted(Comparator.comparing(Problem::subject))
                 .limit(MAX_LISTED_VOLUMES)
                 .forEach(problems::add);
+        problems.addAll(SpaceWaits.find(tables, leader, availability));
         for (ScheduleRow schedule : tables.schedules().rows()) {
             if (!schedule.failure().isEmpty()) {
                 for (VolumeId volume : schedule.volumes()) {
@@ -271,29 +276,39 @@ public final class Problems {
         return missFrom.contains(other) && (more > 0 || (more == 0 && from.compareTo(other) > 0));
     }
 
+    /** A volume with a mirror that has no target, and the space that it lacks, if any. */
+    private record Unplaced(VolumeRow volume, String need) {}
+
     /**
      * Describes mirrors that cannot leave a draining server, because no other server can take them.
      */
     private Optional<Problem> stuck(ServerRow server) {
         Placement placement = Placement.over(tables, leader);
+        SpaceRule space = SpaceRule.of(tables, leader);
+        CopyTargets targets = new CopyTargets(placement, space);
         long stuck = 0;
-        Optional<VolumeRow> example = Optional.empty();
+        Optional<Unplaced> example = Optional.empty();
         List<VolumeExtent> placed = placed(server.id());
         for (VolumeExtent at : placed) {
             ExtentRow extent = tables.extents().get(at.extent()).orElseThrow();
             VolumeRow volume = tables.volumes().get(at.volume()).orElseThrow();
             List<MirrorId> staying = staying(extent);
-            if (staying.size() < volume.policy().mirrors()
-                    && placement
-                            .placeBeside(
-                                    volume.policy(), staying, volume.extentSize(extent.index()))
-                            .isEmpty()) {
+            if (staying.size() >= volume.policy().mirrors()) {
+                continue;
+            }
+            Choice choice = targets.choose(volume, extent, staying, false, Optional.empty());
+            if (!(choice instanceof Choice.Found)) {
                 stuck++;
-                example = example.or(() -> Optional.of(volume));
+                String need =
+                        choice instanceof Choice.NoSpace(DeviceId closest, long bytes)
+                                ? ": " + space.describe(closest, bytes)
+                                : "";
+                example = example.or(() -> Optional.of(new Unplaced(volume, need)));
             }
         }
         String mirrors = (placed.size() == MAX_CHECKED_MIRRORS ? "at least " : "") + stuck;
-        return example.map(volume -> {
+        return example.map(unplaced -> {
+            VolumeRow volume = unplaced.volume();
             int wanted = volume.policy().mirrors();
             Set<ServerId> usable = placement.usable(volume.policy());
             boolean few = usable.size() < wanted;
@@ -305,12 +320,13 @@ public final class Problems {
                                             wanted,
                                             usable.size(),
                                             Placement.names(usable))
-                            : "no device of another server has room for the mirrors of volume '%s'%s"
+                            : "no device of another server has room for the mirrors of volume '%s'%s%s"
                                     .formatted(
                                             volume.name(),
                                             volume.policy().strictZones()
                                                     ? " in a separate zone"
-                                                    : "");
+                                                    : "",
+                                            unplaced.need());
             return new Problem(
                     Problem.STUCK,
                     server.id().name(),

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.rules;
 
+import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.catalog.rules.Candidate.Tier;
 import java.util.Comparator;
@@ -28,13 +29,16 @@ final class CandidatePool {
      * The constraints for one mirror.
      *
      * @param copy whether data will be copied to the mirror; the mirrors of a new extent are empty
+     * @param hasSpace whether a device has the free space. It is asked only about devices that meet
+     *     the other constraints
      */
     record Request(
             Set<ServerId> notServers,
             Set<String> notZones,
             boolean strictZones,
             long bytes,
-            boolean copy) {}
+            boolean copy,
+            Predicate<DeviceId> hasSpace) {}
 
     private final Map<Tier, CandidateQueue> tiers = new EnumMap<>(Tier.class);
     private final Comparator<Candidate> order;
@@ -104,7 +108,10 @@ final class CandidatePool {
     private List<Candidate> best(List<Tier> group, Set<String> notZones, Request request) {
         int choices = Math.min(MAX_CHOICES, Math.ceilDiv(size, DEVICES_PER_CHOICE));
         Predicate<Candidate> allowed =
-                c -> !request.notServers().contains(c.device().server()) && c.fits(request.bytes());
+                c ->
+                        !request.notServers().contains(c.device().server())
+                                && c.fits(request.bytes())
+                                && request.hasSpace().test(c.device().id());
         List<Predicate<Candidate>> filters =
                 request.copy()
                         ? List.of(allowed.and(this::belowCopyShare), allowed)

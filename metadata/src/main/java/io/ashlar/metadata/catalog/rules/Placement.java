@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -217,7 +218,15 @@ public final class Placement {
         seed += volume.hashCode();
         for (int i = 0; i < policy.mirrors(); i++) {
             Candidate next =
-                    take(policy, new Request(servers, zones, policy.strictZones(), bytes, false))
+                    take(
+                                    policy,
+                                    new Request(
+                                            servers,
+                                            zones,
+                                            policy.strictZones(),
+                                            bytes,
+                                            false,
+                                            _ -> true))
                             .orElseThrow(() -> noSpace(volume, policy, bytes));
             servers.add(next.device().server());
             zones.add(next.zone());
@@ -228,7 +237,8 @@ public final class Placement {
 
     /**
      * Chooses a device to which an existing extent is copied, or returns empty if none qualifies.
-     * The copies that are already in progress count against their devices.
+     * The copies that are already in progress count against their devices. Free space only ranks
+     * the devices; a copy that is to start now needs {@link CopyTargets}.
      *
      * @param notServers the servers of the extent's other mirrors
      * @param notZones their zones, which are used only if no other zone qualifies and the policy
@@ -237,16 +247,26 @@ public final class Placement {
      */
     public Optional<DeviceRow> placeOne(
             VolumePolicy policy, Set<ServerId> notServers, Set<String> notZones, long bytes) {
+        return placeCopy(
+                policy,
+                new Request(notServers, notZones, policy.strictZones(), bytes, true, _ -> true));
+    }
+
+    private Optional<DeviceRow> placeCopy(VolumePolicy policy, Request request) {
         if (!copiesCounted) {
             copiesCounted = true;
             countCopies();
         }
-        return take(policy, new Request(notServers, notZones, policy.strictZones(), bytes, true))
-                .map(Candidate::device);
+        return take(policy, request).map(Candidate::device);
     }
 
     /** Like {@link #placeOne}, for an extent whose other mirrors are these. */
     public Optional<DeviceRow> placeBeside(VolumePolicy policy, List<MirrorId> others, long bytes) {
+        return placeBeside(policy, others, bytes, _ -> true);
+    }
+
+    Optional<DeviceRow> placeBeside(
+            VolumePolicy policy, List<MirrorId> others, long bytes, Predicate<DeviceId> hasSpace) {
         Set<ServerId> servers = new HashSet<>();
         Set<String> zones = new HashSet<>();
         for (MirrorId mirror : others) {
@@ -254,7 +274,8 @@ public final class Placement {
             servers.add(server);
             zones.add(tables.servers().get(server).orElseThrow().zone());
         }
-        return placeOne(policy, servers, zones, bytes);
+        return placeCopy(
+                policy, new Request(servers, zones, policy.strictZones(), bytes, true, hasSpace));
     }
 
     /** Counts the mirrors that are not in sync yet, because the reports lack most of their data. */

@@ -7,34 +7,57 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.MirrorMove;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerReport.DeviceSpace;
+import io.ashlar.metadata.model.SpaceDemand;
 import io.ashlar.metadata.model.SpaceLimits;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
+import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Decides what space background work may take. Work may start on a device if its reported free
  * space covers the work, what all work in flight has yet to write, and the space that is left to
  * clients ({@link SpaceLimits}). A device without a report refuses nothing.
  *
- * <p>An instance holds the reservations that follow from one state of the tables and the reports.
- * Not thread-safe.
+ * <p>An instance holds the reservations that follow from one state of the tables and the reports,
+ * so a new leader finds the same ones. Not thread-safe.
  */
 public final class SpaceRule {
 
     /** The most unsettled extents that are searched for copies in progress. */
     private static final int MAX_UNSETTLED = 4096;
 
+    /** The kinds of work that reserve space. */
+    public enum Work {
+        REWRITE,
+        /** A repair, or the catch-up of a returning mirror. */
+        RESYNC,
+        MOVE,
+        FLATTEN
+    }
+
+    private record Copy(ExtentId extent, DeviceId target) {}
+
+    private static final Set<Work> ALL = Set.of(Work.values());
+
     private final TablesView tables;
     private final ReportedSizes sizes;
     private final Map<DeviceId, DeviceSpace> spaces = new HashMap<>();
-    private final Map<DeviceId, Long> reserved = new HashMap<>();
+    private final Map<Work, Map<DeviceId, Long>> reserved = new EnumMap<>(Work.class);
+    private final Set<Copy> copying = new HashSet<>();
+    private final Map<VolumeId, Long> grantedFlattens = new HashMap<>();
+    private final Map<VolumeId, String> waitingFlattens = new TreeMap<>();
 
     private SpaceRule(TablesView tables, LeaderView leader) {
         this.tables = tables;
@@ -42,16 +65,36 @@ public final class SpaceRule {
         for (ServerReport report : leader.reports().values()) {
             report.devices().forEach(space -> spaces.put(space.device(), space));
         }
-        for (Map.Entry<ExtentId, VolumeId> entry :
-                tables.unsettled()
-                        .page(new ExtentId(1), new ExtentId(Long.MAX_VALUE), MAX_UNSETTLED)) {
-            reserveCopies(tables.extents().get(entry.getKey()).orElseThrow());
+        if (!spaces.isEmpty()) {
+            tables.unsettled()
+                    .page(new ExtentId(1), new ExtentId(Long.MAX_VALUE), MAX_UNSETTLED)
+                    .forEach(at -> reserveCopies(tables.extents().get(at.getKey()).orElseThrow()));
         }
+        leader.reports().values().stream()
+                .flatMap(report -> report.load().demand().flattens().stream())
+                .sorted(
+                        Comparator.comparing((SpaceDemand.Flatten flatten) -> !flatten.running())
+                                .thenComparing(SpaceDemand.Flatten::volume))
+                .forEach(this::decide);
+    }
+
+    /** Finds the reservations of all work in flight. */
+    public static SpaceRule of(TablesView tables, LeaderView leader) {
+        return new SpaceRule(tables, leader);
     }
 
     /** Whether a device has so little free space that scheduled snapshots are deleted. */
     public static boolean nearlyFull(DeviceSpace space) {
-        return space.freeBytes() < new SpaceLimits(space.usableBytes()).nearlyFullBytes();
+        return space.freeBytes() < limits(space).nearlyFullBytes();
+    }
+
+    /** Whether a device has only the clients' headroom left, so that running work must stop. */
+    public static boolean exhausted(DeviceSpace space) {
+        return space.freeBytes() < limits(space).headroomBytes();
+    }
+
+    private static SpaceLimits limits(DeviceSpace space) {
+        return new SpaceLimits(space.usableBytes());
     }
 
     /**
@@ -64,18 +107,46 @@ public final class SpaceRule {
             TablesView tables, LeaderView leader, VolumeRow volume, List<Long> bytesByExtent) {
         SpaceRule rule = new SpaceRule(tables, leader);
         return rule.byDevice(volume, bytesByExtent).entrySet().stream()
-                .filter(need -> !rule.fits(need.getKey(), need.getValue()))
+                .filter(need -> need.getValue() > rule.available(need.getKey(), ALL))
                 .findFirst()
                 .map(need -> rule.describe(need.getKey(), need.getValue()));
     }
 
+    /** A retiring mirror counts too, because the next plan may keep it. */
     private void reserveCopies(ExtentRow row) {
         for (MirrorId mirror : row.mirrors()) {
-            if (!row.inSync().contains(mirror) && !row.retiring().contains(mirror)) {
-                long left = Math.max(0, sizes.ofCopy(row) - sizes.atLeast(mirror));
-                reserved.merge(deviceOf(mirror), left, Long::sum);
+            if (!row.inSync().contains(mirror)) {
+                boolean moved = row.move().map(MirrorMove::to).equals(Optional.of(mirror));
+                DeviceId target = deviceOf(mirror);
+                reserve(
+                        moved ? Work.MOVE : Work.RESYNC,
+                        target,
+                        Math.max(0, sizes.ofCopy(row) - sizes.atLeast(mirror)));
+                copying.add(new Copy(row.id(), target));
             }
         }
+    }
+
+    /** Grants a flatten its space, or records why it waits. One that runs may use the slack. */
+    private void decide(SpaceDemand.Flatten flatten) {
+        Optional<VolumeRow> volume = tables.volumes().get(flatten.volume());
+        if (volume.isEmpty()) {
+            return;
+        }
+        Map<DeviceId, Long> needs = byDevice(volume.get(), flatten.bytesByExtent());
+        needs.keySet().retainAll(spaces.keySet());
+        long headroom = needs.isEmpty() ? 0 : Long.MAX_VALUE;
+        for (Map.Entry<DeviceId, Long> need : needs.entrySet()) {
+            SpaceLimits limits = limits(space(need.getKey()));
+            long slack = flatten.running() ? limits.startBytes() - limits.headroomBytes() : 0;
+            if (need.getValue() - slack > available(need.getKey(), ALL)) {
+                waitingFlattens.put(flatten.volume(), describe(need.getKey(), need.getValue()));
+                return;
+            }
+            headroom = Math.min(headroom, limits.headroomBytes());
+        }
+        needs.forEach((device, bytes) -> reserve(Work.FLATTEN, device, bytes));
+        grantedFlattens.put(flatten.volume(), headroom);
     }
 
     /** Returns what the mirrors of a volume need on each device, without needs of 0. */
@@ -96,32 +167,68 @@ public final class SpaceRule {
         return tables.locations().get(mirror).orElseThrow().device();
     }
 
-    private boolean fits(DeviceId device, long bytes) {
-        return bytes <= available(device);
+    private DeviceSpace space(DeviceId device) {
+        return spaces.getOrDefault(device, new DeviceSpace(device, 0, 0));
     }
 
-    /** Returns the bytes that new work may take. It is negative if the device is too full. */
-    private long available(DeviceId device) {
+    /** Returns the flattens that may copy, each with the least headroom of its devices. */
+    public Map<VolumeId, Long> grantedFlattens() {
+        return grantedFlattens;
+    }
+
+    /** Returns the flattens that must wait, each with the reason. */
+    public Map<VolumeId, String> waitingFlattens() {
+        return waitingFlattens;
+    }
+
+    /** Estimates the space of a complete copy of an extent. */
+    public long copyBytes(ExtentRow row) {
+        return sizes.ofCopy(row);
+    }
+
+    /** Whether the reservations include a copy of this extent to this device. */
+    public boolean isCopying(ExtentId extent, DeviceId target) {
+        return copying.contains(new Copy(extent, target));
+    }
+
+    /** Adds a reservation for work that the tables and reports do not show. */
+    public void reserve(Work work, DeviceId device, long bytes) {
+        reserved.computeIfAbsent(work, _ -> new HashMap<>()).merge(device, bytes, Long::sum);
+    }
+
+    private long reserved(DeviceId device, Set<Work> kinds) {
+        long bytes = 0;
+        for (Work work : kinds) {
+            bytes += reserved.getOrDefault(work, Map.of()).getOrDefault(device, 0L);
+        }
+        return bytes;
+    }
+
+    /**
+     * Returns the bytes that new work may take on a device. It is negative if even an empty mirror
+     * must not be added, because its volume's writes would soon fail.
+     *
+     * @param honoured the kinds of work whose reservations count
+     */
+    public long available(DeviceId device, Set<Work> honoured) {
         DeviceSpace space = spaces.get(device);
         return space == null
                 ? Long.MAX_VALUE
-                : space.freeBytes()
-                        - reserved.getOrDefault(device, 0L)
-                        - new SpaceLimits(space.usableBytes()).startBytes();
+                : space.freeBytes() - reserved(device, honoured) - limits(space).startBytes();
     }
 
-    private String describe(DeviceId device, long bytes) {
+    /** Describes a need that a device cannot meet. */
+    public String describe(DeviceId device, long bytes) {
         DeviceRow row = tables.devices().get(device).orElseThrow();
-        DeviceSpace space = spaces.getOrDefault(device, new DeviceSpace(device, 0, 0));
-        long others = reserved.getOrDefault(device, 0L);
+        long others = reserved(device, ALL);
         return "it needs %s on device %s of server '%s', which has %s available (%s free, less %s kept for clients%s)"
                 .formatted(
                         new ByteSize(bytes),
                         row.path(),
                         row.server(),
-                        new ByteSize(Math.max(0, available(device))),
-                        new ByteSize(space.freeBytes()),
-                        new ByteSize(new SpaceLimits(space.usableBytes()).startBytes()),
+                        new ByteSize(Math.max(0, available(device, ALL))),
+                        new ByteSize(space(device).freeBytes()),
+                        new ByteSize(limits(space(device)).startBytes()),
                         others == 0
                                 ? ""
                                 : " and " + new ByteSize(others) + " reserved for other work");

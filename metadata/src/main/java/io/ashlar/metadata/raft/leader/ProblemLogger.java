@@ -44,6 +44,8 @@ public final class ProblemLogger {
                             .formatted(key.subject());
             case Problem.SLOW_DEVICE ->
                     "server '%s' no longer has a slow device".formatted(key.subject());
+            case Problem.WAITS_FOR_SPACE ->
+                    "volume '%s' no longer waits for space".formatted(key.subject());
             case Problem.NO_RUNNER -> "no backup schedule lacks a runner any more";
             default -> "server '%s' is no longer %s".formatted(key.subject(), key.kind());
         };

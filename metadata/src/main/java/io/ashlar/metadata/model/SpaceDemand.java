@@ -1,0 +1,55 @@
+package io.ashlar.metadata.model;
+
+import io.ashlar.common.api.Internal;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.VolumeId;
+import java.util.List;
+
+/**
+ * The part of a {@link ServerLoad} that describes the server's background work that needs space.
+ *
+ * @param flattens at most {@link #MAX_FLATTENS} of the flattens that the server coordinates
+ * @param refused at most {@link #MAX_REFUSED} of its mirrors whose resync has stopped for lack of
+ *     space
+ */
+@Internal
+public record SpaceDemand(List<Flatten> flattens, List<RefusedCopy> refused) {
+
+    /** The maximum number of flattens in a report. The others wait for their turn. */
+    public static final int MAX_FLATTENS = 32;
+
+    /** The maximum number of refused copies in a report. */
+    public static final int MAX_REFUSED = 64;
+
+    /** The demand of a server that reports none. */
+    public static final SpaceDemand NONE = new SpaceDemand(List.of(), List.of());
+
+    /**
+     * A flatten that has counted its blocks.
+     *
+     * @param bytesByExtent the bytes that it has yet to copy into each extent
+     * @param running whether the leader has granted it the space
+     */
+    @Internal
+    public record Flatten(VolumeId volume, List<Long> bytesByExtent, boolean running) {
+
+        /** Copies the list. */
+        public Flatten {
+            bytesByExtent = List.copyOf(bytesByExtent);
+        }
+    }
+
+    /**
+     * A mirror whose device refused the last page that a resync sent it.
+     *
+     * @param first whether the mirror is new, as opposed to catching up after an absence
+     */
+    @Internal
+    public record RefusedCopy(MirrorId mirror, boolean first) {}
+
+    /** Copies the lists. */
+    public SpaceDemand {
+        flattens = List.copyOf(flattens);
+        refused = List.copyOf(refused);
+    }
+}
