@@ -56,10 +56,12 @@ final class ExtentCoordinator implements Writes.Listener {
     private final Membership membership;
     private final ReadLeaseRenewal renewals;
     private final SnapshotCosts snapshotCosts;
+    private final VersionRepair repair;
     private final CopyBudget budget;
     private final ResyncThrottle throttle = new ResyncThrottle();
     private final Map<MirrorSession, Resync> resyncs = new LinkedHashMap<>();
     private final List<Runnable> untilActive = new ArrayList<>();
+    private Optional<RetirementCheck> retirementCheck = Optional.empty();
     private Phase phase = Phase.TAKING_OVER;
 
     /** Whether ticks can be skipped. Any request or message clears it. */
@@ -90,6 +92,7 @@ final class ExtentCoordinator implements Writes.Listener {
         this.membership = new Membership(state, writes, flushes);
         this.renewals = new ReadLeaseRenewal(state, writes);
         this.snapshotCosts = new SnapshotCosts(state);
+        this.repair = new VersionRepair(state, writes);
     }
 
     boolean active() {
@@ -120,11 +123,9 @@ final class ExtentCoordinator implements Writes.Listener {
         return active() && reads.readLeasesValid();
     }
 
-    /** Whether a resync is running, or a retiring mirror is ready to be removed. */
+    /** Whether a resync or a repair is running, or a retiring mirror is due to be removed. */
     boolean resyncing() {
-        return !resyncs.isEmpty()
-                || (state.enoughNonRetiring()
-                        && state.row().inSync().size() > state.row().staying());
+        return !resyncs.isEmpty() || repair.busy() || state.retirementDue();
     }
 
     boolean cutOff() {
@@ -204,15 +205,18 @@ final class ExtentCoordinator implements Writes.Listener {
         return state.policy.mirrors();
     }
 
-    /** The number of blocks that resyncs have yet to copy. */
+    /** The number of blocks that resyncs have yet to copy, or a retirement has yet to check. */
     long blocksToCopy() {
-        return resyncs.values().stream().mapToLong(Resync::blocksToCopy).sum();
+        return resyncs.values().stream().mapToLong(Resync::blocksToCopy).sum()
+                + retirementCheck.map(RetirementCheck::blocksToRead).orElse(0L);
     }
 
-    /** The first block that a resync needs and no member could read. */
+    /** The first block that a resync or a retirement needs and no member could read. */
     OptionalLong unreadableBlock() {
-        return resyncs.values().stream()
-                .flatMapToLong(resync -> resync.unreadableBlock().stream())
+        return Stream.concat(
+                        resyncs.values().stream().map(Resync::unreadableBlock),
+                        retirementCheck.stream().map(RetirementCheck::unreadableBlock))
+                .flatMapToLong(OptionalLong::stream)
                 .min();
     }
 
@@ -357,6 +361,9 @@ final class ExtentCoordinator implements Writes.Listener {
     private void received(MirrorSession session, MirrorReply reply) {
         if (phase == Phase.TAKING_OVER) {
             takeover.received(reply);
+        } else if (repair.received(reply)
+                || (retirementCheck.isPresent() && retirementCheck.get().received(reply))) {
+            return;
         }
         switch (reply) {
             case MirrorReply.Refused _ -> throw new IllegalStateException("handled before");
@@ -401,7 +408,7 @@ final class ExtentCoordinator implements Writes.Listener {
     private void corrupt(MirrorSession session, MirrorReply.Corrupt corrupt) {
         if (corrupt.id() == MirrorReply.Corrupt.UNASKED) {
             if (phase == Phase.ACTIVE && state.member(session)) {
-                reads.repairBlocks(session, corrupt);
+                scrubbed(session, corrupt);
             }
         } else if (!reads.received(session, corrupt)) {
             eachResync(resync -> {
@@ -409,6 +416,15 @@ final class ExtentCoordinator implements Writes.Listener {
                     reads.repairBlocks(session, corrupt); // from another member, if there is one
                 }
             });
+        }
+    }
+
+    /** Without snapshots, only current versions matter, and their repair needs no page lock. */
+    private void scrubbed(MirrorSession member, MirrorReply.Corrupt found) {
+        if (state.snapshots()) {
+            repair.request(found);
+        } else {
+            reads.repairBlocks(member, found);
         }
     }
 
@@ -435,6 +451,7 @@ final class ExtentCoordinator implements Writes.Listener {
         writes.commit();
         reads.advance();
         flushes.advance();
+        repair.advance();
         if (!resyncs.isEmpty()) {
             eachResync(Resync::advance);
         }
@@ -443,6 +460,7 @@ final class ExtentCoordinator implements Writes.Listener {
     @Override
     public void sequenced(JournalRecord.Write record) {
         flushes.sequenced();
+        repair.sequenced(record);
         if (!resyncs.isEmpty()) {
             resyncs.values().forEach(resync -> resync.sequenced(record));
         }
@@ -514,6 +532,14 @@ final class ExtentCoordinator implements Writes.Listener {
     }
 
     private void failed(MirrorSession session, MirrorReply.Failed reply) {
+        if (reply.code() == ErrorCode.NO_SPACE && repair.writesTo(session)) {
+            // A member does not leave because a repair did not fit (P8). If it has refused a write,
+            // it will do so again in the next session.
+            session.reset(state.now());
+            sessionEnded(session);
+            tick();
+            return;
+        }
         boolean deviceAtFault = session.ready() && reply.code() != ErrorCode.INVALID;
         if (reply.code() == ErrorCode.INVALID
                 && (phase == Phase.ACTIVE || takeover.refusesTail(session))) {
@@ -538,6 +564,8 @@ final class ExtentCoordinator implements Writes.Listener {
             return;
         }
         reads.lost(session);
+        repair.sessionEnded(session);
+        retirementCheck.ifPresent(check -> check.sessionEnded(session));
         inheritance.ifPresent(own -> own.lost(session));
         eachResync(resync -> {
             if (resync.dependsOn(session) && !resync.proposed()) {
@@ -553,7 +581,8 @@ final class ExtentCoordinator implements Writes.Listener {
     }
 
     private void resyncLater(MirrorSession target) {
-        Resync resync = new Resync(state, writes, flushes, membership, budget, throttle, target);
+        Resync resync =
+                new Resync(state, writes, flushes, membership, repair, budget, throttle, target);
         if (resync.begin()) {
             resyncs.put(target, resync);
         } else {
@@ -693,6 +722,8 @@ final class ExtentCoordinator implements Writes.Listener {
                 renewIf(needsReadLeases());
                 inheritance.ifPresent(Inheritance::advance);
                 reads.tick();
+                repair.tick();
+                checkBeforeRetiring();
                 membership.removeIfDue();
                 eachResync(this::watch);
                 settle();
@@ -700,6 +731,19 @@ final class ExtentCoordinator implements Writes.Listener {
             }
             case DOWN -> {}
         }
+    }
+
+    private void checkBeforeRetiring() {
+        boolean needed = state.retirementDue() && !state.hasVerifiedMember();
+        retirementCheck =
+                needed
+                        ? retirementCheck
+                                .filter(RetirementCheck::valid)
+                                .or(() ->
+                                        RetirementCheck.begin(
+                                                state, writes, repair, budget, throttle))
+                        : Optional.empty();
+        retirementCheck.ifPresent(RetirementCheck::advance);
     }
 
     private void watch(Resync resync) {
@@ -731,7 +775,7 @@ final class ExtentCoordinator implements Writes.Listener {
 
     private boolean needsReadLeases() {
         return state.inUse()
-                || !resyncs.isEmpty()
+                || resyncing()
                 || inheritance.filter(Inheritance::listing).isPresent()
                 || membership.removalDue();
     }

@@ -102,6 +102,10 @@ final class ExtentState {
 
     void setRow(ExtentRow next) {
         row = next;
+        if (row.retiring().isEmpty()) {
+            // Blocks can go bad before the next mirror retires.
+            sessions.values().forEach(session -> session.verified(false));
+        }
         updateRequired();
     }
 
@@ -169,6 +173,20 @@ final class ExtentState {
     /** Whether the in-sync set has its target size without the retiring mirrors. */
     boolean enoughNonRetiring() {
         return row.staying() >= policy.mirrors();
+    }
+
+    /** Whether some member is retiring, and enough others are in sync. */
+    boolean retirementDue() {
+        return enoughNonRetiring() && row.inSync().size() > row.staying();
+    }
+
+    /** Whether a staying member is known to hold everything that any member can read (H39). */
+    boolean hasVerifiedMember() {
+        return required.stream().anyMatch(session -> stays(session) && session.verified());
+    }
+
+    boolean stays(MirrorSession session) {
+        return member(session) && !retiring(session);
     }
 
     boolean retiring(MirrorSession session) {

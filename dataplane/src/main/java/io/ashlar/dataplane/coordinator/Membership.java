@@ -204,8 +204,10 @@ final class Membership {
                     yield Optional.of(LeaveReason.SLOW);
                 }
                 // A retiring mirror is removed only once its replacement is in sync, so that moving
-                // a mirror never lowers redundancy.
-                yield state.retiring(session) && state.enoughNonRetiring()
+                // a mirror never lowers redundancy, and once no block depends on it (H39).
+                yield state.retiring(session)
+                                && state.enoughNonRetiring()
+                                && state.hasVerifiedMember()
                         ? Optional.of(LeaveReason.RETIRING)
                         : Optional.empty();
             }

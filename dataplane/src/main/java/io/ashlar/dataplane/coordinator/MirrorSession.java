@@ -82,6 +82,12 @@ final class MirrorSession {
     /** Blocks that an earlier resync left to copy, as of the last {@code Fenced}. */
     private BlockSet stale = new BlockSet();
 
+    /** The highest seq that the mirror shared with the extent when its last resync began. */
+    private long sharedThrough;
+
+    /** Whether the mirror is known to hold everything that any member can read (H39). */
+    private boolean verified;
+
     /** The mirror has appended every change up to this seq. Only a fence or a resync lowers it. */
     private long acked;
 
@@ -242,6 +248,32 @@ final class MirrorSession {
     long lastShared(List<EpochStart> history) {
         long shared = SharedHistory.lastShared(last, history);
         return floor > 0 ? Math.min(shared, floor) : shared;
+    }
+
+    /**
+     * Records the start of a resync. A full copy verifies the mirror.
+     *
+     * @param shared the result of {@link #lastShared}
+     */
+    void resyncsAfter(long shared) {
+        sharedThrough = shared;
+        verified |= shared == 0;
+    }
+
+    /**
+     * Whether this resync target's version of a block with this seq, if it has one, is the extent's
+     * too. That is unknown for a block that an earlier resync left stale.
+     */
+    boolean shares(long block, long seq) {
+        return seq <= sharedThrough && !stale.contains(block);
+    }
+
+    boolean verified() {
+        return verified;
+    }
+
+    void verified(boolean yes) {
+        verified = yes;
     }
 
     boolean suspect() {

@@ -55,6 +55,6 @@ public sealed interface Note {
     /** A good copy of a corrupt block was sent to the affected mirror. */
     record BlockRepaired(ExtentId extent, MirrorId mirror, long block) implements Note {}
 
-    /** A block that had to be copied is unreadable on every in-sync mirror. */
+    /** A block that had to be copied, or an old version, is unreadable on every in-sync mirror. */
     record BlockUnreadable(ExtentId extent, long block) implements Note {}
 }

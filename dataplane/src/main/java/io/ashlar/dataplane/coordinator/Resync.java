@@ -11,6 +11,7 @@ import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -106,10 +107,14 @@ final class Resync {
      */
     private static final long MAX_LAG_BYTES = 24L << 20;
 
+    /** How long the target waits for a retiring mirror that may hold a lost version. */
+    private static final long RETIRING_WAIT = Duration.ofMinutes(10).toNanos();
+
     private final ExtentState state;
     private final Writes writes;
     private final Flushes flushes;
     private final Membership membership;
+    private final VersionRepair repair;
     private final CopyBudget budget;
     private final ResyncThrottle throttle;
     private final MirrorSession target;
@@ -188,6 +193,9 @@ final class Resync {
      */
     private boolean ready;
 
+    /** When a source first returned a lost version. */
+    private OptionalLong firstLostAt = OptionalLong.empty();
+
     /** The member that lists what changed; null before {@link #begin}. */
     private @Nullable MirrorSession listSource;
 
@@ -196,6 +204,7 @@ final class Resync {
             Writes writes,
             Flushes flushes,
             Membership membership,
+            VersionRepair repair,
             CopyBudget budget,
             ResyncThrottle throttle,
             MirrorSession target) {
@@ -203,6 +212,7 @@ final class Resync {
         this.writes = writes;
         this.flushes = flushes;
         this.membership = membership;
+        this.repair = repair;
         this.budget = budget;
         this.throttle = throttle;
         this.target = target;
@@ -232,6 +242,7 @@ final class Resync {
             return false;
         }
         long shared = target.lastShared(state.row().history());
+        target.resyncsAfter(shared);
         listSource = source.get();
         listAtTarget = state.nextRequest();
         listAtSource = state.nextRequest();
@@ -453,21 +464,66 @@ final class Resync {
             fetching.put(reply.id(), fetch.with(reply.image()));
             return;
         }
-        if (!ignoreFreeSpace && !SpaceCheck.fits(target, reply.image().data().bytes().length)) {
-            defer(reply.image());
+        PageImage image = withoutRecoverable(fetch.source(), reply.image());
+        if (image.indexes().length == 0) {
+            unlock(fetch.page());
+            return;
+        }
+        if (!ignoreFreeSpace && !SpaceCheck.fits(target, image.data().bytes().length)) {
+            defer(image);
             return;
         }
         long id = state.nextRequest();
         copying.add(id);
-        state.send(target, new MirrorRequest.CopyPage(id, reply.image()));
-        stale.removePage(fetch.page(), reply.image().mask());
+        state.send(target, new MirrorRequest.CopyPage(id, image));
+        stale.removePage(fetch.page(), image.mask());
         state.port.noted(
                 new Note.BlocksCopied(
                         state.extent(),
                         target.mirror(),
-                        reply.image().indexes().length,
+                        image.indexes().length,
                         stale.size() + deferred.size()));
         unlock(fetch.page());
+    }
+
+    /**
+     * Leaves out the blocks with a lost version that another mirror, or the target itself, may
+     * hold. They stay stale, and are copied from another member or after a repair (H39).
+     */
+    private PageImage withoutRecoverable(MirrorSession source, PageImage image) {
+        BlockSet lost = new BlockSet();
+        lost.addPage(image.page(), image.lostMask());
+        if (lost.isEmpty() || cuts.isEmpty()) {
+            return image;
+        }
+        BlockSet recoverable = awaitsRetiringMirror() ? lost : repair.recoverable(image, target);
+        if (!recoverable.equals(lost)) {
+            target.verified(false); // a mirror that joins later may hold the version
+        }
+        repair.request(recoverable);
+        unreadable.awaitRepair(source.mirror(), recoverable, state.now());
+        return BlockHistory.image(
+                image.page(),
+                BlockHistory.of(image).stream()
+                        .filter(history -> !recoverable.contains(history.block()))
+                        .toList());
+    }
+
+    /**
+     * Whether a retiring mirror may yet return to the in-sync set. It is deleted once the target
+     * has joined. The wait is limited, because the extent lacks a mirror meanwhile.
+     */
+    private boolean awaitsRetiringMirror() {
+        long since = firstLostAt.orElse(state.now());
+        firstLostAt = OptionalLong.of(since);
+        return !state.retiring(target)
+                && state.now() - since < RETIRING_WAIT
+                && state.sessions().stream()
+                        .anyMatch(session ->
+                                state.retiring(session)
+                                        && !state.member(session)
+                                        && state.wanted(session)
+                                        && session.state() != MirrorSession.State.FAILED);
     }
 
     /**

@@ -19,6 +19,9 @@ final class UnreadableBlocks {
 
     private static final long RETRY = Duration.ofSeconds(2).toNanos();
 
+    /** A block whose repair takes longer than this is reported. */
+    private static final long REPAIR_LIMIT = Duration.ofSeconds(10).toNanos();
+
     private static final int WORDS = Blocks.PER_PAGE / Long.SIZE;
 
     private record Place(MirrorId mirror, int page) {}
@@ -28,6 +31,9 @@ final class UnreadableBlocks {
 
     private final Map<Place, Bad> bad = new HashMap<>();
     private final Set<Long> reported = new HashSet<>();
+
+    /** When each block that awaits a repair was first found damaged. */
+    private final Map<Long, Long> damagedSince = new HashMap<>();
 
     /** Records blocks of one page that a member failed to read. */
     void addBlocks(MirrorId mirror, int page, long[] blocks, long now) {
@@ -46,6 +52,19 @@ final class UnreadableBlocks {
             all[i] |= before.mask()[i];
         }
         bad.put(new Place(mirror, page), new Bad(all, now));
+    }
+
+    /** Records blocks that are damaged on a member, and reports those that stay so. */
+    void awaitRepair(MirrorId mirror, BlockSet blocks, long now) {
+        for (int page : blocks.pages()) {
+            add(mirror, page, blocks.mask(page), now);
+            for (int index : BlockSet.indexes(blocks.mask(page))) {
+                long block = (long) page * Blocks.PER_PAGE + index;
+                if (now - damagedSince.computeIfAbsent(block, _ -> now) > REPAIR_LIMIT) {
+                    reported.add(block);
+                }
+            }
+        }
     }
 
     boolean contains(MirrorId mirror, int page, long block) {

@@ -106,6 +106,9 @@ public final class ServedEpoch {
     /** Whether a resync or a repair has made progress. */
     private boolean repaired;
 
+    /** Whether a block was found that no mirror can read. */
+    private boolean foundUnreadable;
+
     /**
      * Whether the metadata group has yet to answer the report that the origin snapshot has been
      * copied.
@@ -215,7 +218,9 @@ public final class ServedEpoch {
     /** Whether a resync or a repair made progress in this epoch, or none was needed. */
     boolean useful() {
         return repaired
-                || (served && extents().allMatch(e -> e.inSync().size() == e.mirrors().size()));
+                || (served
+                        && !foundUnreadable
+                        && extents().allMatch(e -> e.inSync().size() == e.mirrors().size()));
     }
 
     private Stream<ExtentRow> extents() {
@@ -566,6 +571,7 @@ public final class ServedEpoch {
                     note instanceof Note.MemberAdded
                             || note instanceof Note.BlocksCopied
                             || note instanceof Note.BlockRepaired;
+            foundUnreadable |= note instanceof Note.BlockUnreadable;
             watcher.noted(ServedEpoch.this, note);
         }
     }

@@ -142,7 +142,8 @@ final class CoordinatorMetrics {
                 unreadable.mark();
                 LOG.error(
                         "volume {}: block {} of extent {} cannot be read on any in-sync mirror;"
-                                + " reads of it fail until it is overwritten",
+                                + " reads of it fail until it is overwritten, or, if only an old"
+                                + " version is damaged, in the snapshots that contain that version",
                         volume,
                         n.block(),
                         n.extent());

@@ -198,21 +198,22 @@ final class CoordinatorFixture implements CoordinatorPort {
                 List.of(A), 1L << 40, 1L << 40, 9, 8, List.of(), Optional.empty(), 1);
     }
 
-    /** Both mirrors are in sync, one is enough, and B is retiring. */
+    /** Both mirrors are in sync, and one is enough. */
+    static CoordinatorFixture wantingOneMirror() {
+        return new CoordinatorFixture(
+                List.of(A, B), 1L << 40, 1L << 40, 9, 9, List.of(A, B), Optional.empty(), 1);
+    }
+
+    /** The same with B retiring, after the check of A has found no blocks to read. */
     static CoordinatorFixture retiringB() {
-        CoordinatorFixture stage =
-                new CoordinatorFixture(
-                        List.of(A, B),
-                        1L << 40,
-                        1L << 40,
-                        9,
-                        9,
-                        List.of(A, B),
-                        Optional.empty(),
-                        1);
-        stage.write(0, 1); // in flight when the plan arrives
-        stage.row = stage.row.withPlan(List.of(A, B), List.of(B), stage.row.planVersion() + 1);
-        stage.replan(List.of());
+        CoordinatorFixture stage = wantingOneMirror();
+        stage.retire(B);
+        long list = only(stage.taken(A), MirrorRequest.ListChanged.class).id();
+        stage.reply(A, new MirrorReply.Changed(list, new BlockSet()));
+        long flush = only(stage.taken(A), MirrorRequest.Flush.class).id();
+        stage.write(0, 1); // in flight when the check ends
+        stage.reply(A, new MirrorReply.Flushed(flush));
+        stage.coordinator.tick();
         return stage;
     }
 
@@ -251,6 +252,8 @@ final class CoordinatorFixture implements CoordinatorPort {
         rooms.put(B, roomOfB);
         lasts.put(A, lastOfA);
         lasts.put(B, lastOfB);
+        rooms.put(C, 1L << 40);
+        lasts.put(C, 0L);
         row =
                 ExtentRow.born(new ExtentId(3), new VolumeId(2), 0, List.of(A, B))
                         .withInSync(inSync)
@@ -344,6 +347,12 @@ final class CoordinatorFixture implements CoordinatorPort {
     void place(MirrorId mirror) {
         List<MirrorId> all = Stream.concat(row.mirrors().stream(), Stream.of(mirror)).toList();
         row = row.withPlan(all, List.of(), row.planVersion() + 1);
+    }
+
+    /** The tables retire a mirror, and the coordinator reads them. */
+    void retire(MirrorId mirror) {
+        row = row.withPlan(row.mirrors(), List.of(mirror), row.planVersion() + 1);
+        readRows();
     }
 
     VolumeCoordinator coordinator() {
