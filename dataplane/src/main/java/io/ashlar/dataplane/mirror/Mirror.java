@@ -43,6 +43,7 @@ public final class Mirror {
     private final JournalState journal;
     private final RequestHandler requests;
     private final ReadLease readLease;
+    private final RecentDamage damage = new RecentDamage();
 
     /** The label stored on the device; null if the mirror does not exist there. */
     private @Nullable MirrorLabel label;
@@ -69,7 +70,7 @@ public final class Mirror {
         this.standing = standing;
         this.journal = new JournalState(last, stale, hasSnapshots);
         this.readLease = new ReadLease(port.now(), standing.maxTermNanos());
-        this.requests = new RequestHandler(this, journal, port);
+        this.requests = new RequestHandler(this, journal, damage, port);
     }
 
     /** Creates the state machine for a mirror that recovery found on a device. */
@@ -176,13 +177,17 @@ public final class Mirror {
      * mirror. Returns false if the mirror has had no session yet.
      */
     public boolean scrubbed(StoreAnswer.Corrupt found) {
+        damage.add(found, port.now());
         if (session.exists()) {
-            answer(
-                    session,
-                    new MirrorReply.Corrupt(
-                            MirrorReply.Corrupt.UNASKED, found.bad(), found.seqs()));
+            report(found);
         }
         return session.exists();
+    }
+
+    void report(StoreAnswer.Corrupt found) {
+        answer(
+                session,
+                new MirrorReply.Corrupt(MirrorReply.Corrupt.UNASKED, found.bad(), found.seqs()));
     }
 
     /** Called at the time that was requested with {@link MirrorPort#wakeAt}. */

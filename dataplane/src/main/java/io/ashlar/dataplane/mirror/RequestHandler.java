@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.mirror;
 
+import io.ashlar.common.block.Blocks;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.message.MirrorReply;
@@ -23,6 +24,7 @@ final class RequestHandler {
 
     private final Mirror mirror;
     private final JournalState journal;
+    private final RecentDamage damage;
     private final MirrorPort port;
 
     /**
@@ -34,9 +36,10 @@ final class RequestHandler {
 
     private boolean starting;
 
-    RequestHandler(Mirror mirror, JournalState journal, MirrorPort port) {
+    RequestHandler(Mirror mirror, JournalState journal, RecentDamage damage, MirrorPort port) {
         this.mirror = mirror;
         this.journal = journal;
+        this.damage = damage;
         this.port = port;
     }
 
@@ -74,17 +77,21 @@ final class RequestHandler {
                                 start.start(), start.stale(), start.cuts().orElse(List.of())),
                         () -> new MirrorReply.Copied(start.id()));
             }
-            case MirrorRequest.CopyPage copy ->
-                    append(
-                            new JournalRecord.CopyPage(copy.image()),
-                            () -> new MirrorReply.Copied(copy.id()));
+            case MirrorRequest.CopyPage copy -> {
+                damage.repairing(copy.image().page());
+                append(
+                        new JournalRecord.CopyPage(copy.image()),
+                        () -> new MirrorReply.Copied(copy.id()));
+            }
             case MirrorRequest.JoinReady join -> joinReady(join);
-            case MirrorRequest.Repair repair ->
-                    port.submit(
-                            new StoreRequest.Append(
-                                    new JournalRecord.Repair(
-                                            repair.block(), repair.seq(), repair.payload())),
-                            answer -> {});
+            case MirrorRequest.Repair repair -> {
+                damage.repairing(repair.block() / Blocks.PER_PAGE);
+                port.submit(
+                        new StoreRequest.Append(
+                                new JournalRecord.Repair(
+                                        repair.block(), repair.seq(), repair.payload())),
+                        answer -> {});
+            }
         }
     }
 
@@ -182,6 +189,7 @@ final class RequestHandler {
 
     private void member(Roster roster) {
         mirror.persist(unsuspected(roster), () -> {});
+        damage.take(port.now()).forEach(mirror::report);
     }
 
     private void joinReady(MirrorRequest.JoinReady join) {

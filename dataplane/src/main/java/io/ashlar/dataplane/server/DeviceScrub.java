@@ -14,7 +14,9 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +24,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Scrubs one device: reads all its data from disk, mirror by mirror and page by page, at a limited
  * rate (protocol.md, guarantee P10). A block that fails its checksum is reported to the volume's
- * coordinator repeatedly, until the block is repaired or deleted. Runs on one thread.
+ * coordinator repeatedly, until the block is repaired or deleted. So is a block that a snapshot
+ * read found damaged, even if the rate is 0. Runs on one thread.
  */
 final class DeviceScrub {
 
@@ -42,14 +45,19 @@ final class DeviceScrub {
 
     private final LogStore store;
     private final ScrubFile file;
+    private final boolean enabled;
     private final long bytesPerStep;
     private final long pauseMillis;
     private final ScrubReports reports;
     private final ScrubMetrics metrics;
     private final LinkedHashSet<PageRef> knownBad = new LinkedHashSet<>();
+    private final Set<MirrorPage> suspected = ConcurrentHashMap.newKeySet();
+    private volatile boolean idle;
     private Progress progress;
     private long steps;
     private boolean logged;
+
+    private record MirrorPage(MirrorId mirror, int page) {}
 
     private record PageRef(MirrorId mirror, VolumeId volume, int page) {}
 
@@ -69,13 +77,27 @@ final class DeviceScrub {
             ScrubMetrics metrics) {
         this.store = store;
         this.file = file;
-        long bytesPerSecond = ServerSizing.scrubRate(settings, store.capacityBytes());
+        this.enabled = settings.bytesPerSecond() > 0;
+        long bytesPerSecond =
+                ServerSizing.scrubRate(
+                        enabled ? settings : ServerConfig.Scrub.DEFAULT, store.capacityBytes());
         this.bytesPerStep = Math.max(1, bytesPerSecond * STEP.toMillis() / 1000);
         this.pauseMillis = settings.pause().toMillis();
         this.reports = reports;
         this.metrics = metrics;
         this.progress = file.read(System.currentTimeMillis());
-        metrics.lastRound(progress.ended());
+        metrics.lastRound(enabled ? progress.ended() : 0);
+    }
+
+    /**
+     * Has a later step verify a page. Returns true if the steps have paused for lack of work.
+     * Thread-safe.
+     */
+    boolean suspect(MirrorId mirror, int page) {
+        if (suspected.size() < MAX_KNOWN_BAD) {
+            suspected.add(new MirrorPage(mirror, page));
+        }
+        return idle;
     }
 
     /** Verifies pages until this step's byte budget is used up. */
@@ -84,7 +106,7 @@ final class DeviceScrub {
             return;
         }
         steps++;
-        long left = bytesPerStep;
+        long left = bytesPerStep - checkSuspected();
         if (steps % STEPS_BETWEEN_CHECKS == 0) {
             left -= checkKnown(left);
         }
@@ -112,13 +134,14 @@ final class DeviceScrub {
 
     /** Returns whether a step may have work within {@link PeriodicTasks#IDLE_INTERVAL}. */
     boolean hasWork() {
-        return !knownBad.isEmpty() || !pausedFor(PeriodicTasks.IDLE_INTERVAL);
+        idle = knownBad.isEmpty() && pausedFor(PeriodicTasks.IDLE_INTERVAL);
+        return !idle || !suspected.isEmpty();
     }
 
     private boolean pausedFor(Duration more) {
         long since = System.currentTimeMillis() - progress.ended();
-        return since >= 0
-                && since + more.toMillis() < pauseMillis; // negative: the clock was set back
+        // A negative time means that the clock was set back.
+        return !enabled || (since >= 0 && since + more.toMillis() < pauseMillis);
     }
 
     private Optional<List<StoredMirror>> mirrors() {
@@ -138,6 +161,36 @@ final class DeviceScrub {
             move(id + 1, 0, 0, 0);
             return 0;
         }
+        Verdict verdict = examine(mirror, page);
+        move(id, page + 1, verdict.bytes, verdict.bad);
+        return verdict.cost();
+    }
+
+    /** Verifies the suspected pages that are not known to be bad. Returns the cost in bytes. */
+    private long checkSuspected() {
+        if (suspected.isEmpty()) {
+            return 0;
+        }
+        long cost = 0;
+        List<StoredMirror> mirrors = mirrors().orElse(List.of());
+        for (MirrorPage next : List.copyOf(suspected)) {
+            if (cost >= bytesPerStep) {
+                break;
+            }
+            suspected.remove(next);
+            for (StoredMirror mirror : mirrors) {
+                if (mirror.id().equals(next.mirror)
+                        && !knownBad.contains(
+                                new PageRef(next.mirror, mirror.label().volume(), next.page))) {
+                    cost += examine(mirror, next.page).cost();
+                }
+            }
+        }
+        return cost;
+    }
+
+    /** Verifies a page, and counts, logs and remembers its bad blocks. */
+    private Verdict examine(StoredMirror mirror, int page) {
         MirrorLabel label = mirror.label();
         PageRef ref = new PageRef(mirror.id(), label.volume(), page);
         Verdict verdict = verify(ref);
@@ -151,8 +204,7 @@ final class DeviceScrub {
                     page);
         }
         metrics.bad(verdict.bad);
-        move(id, page + 1, verdict.bytes, verdict.bad);
-        return verdict.cost();
+        return verdict;
     }
 
     /** Reads a page and reports its bad blocks. */

@@ -433,12 +433,16 @@ public final class StorageServer implements AutoCloseable {
             Metrics metrics,
             PeriodicTasks tasks) {
         ScrubMetrics counted = new ScrubMetrics(metrics.registry());
-        if (settings.bytesPerSecond() > 0) {
-            DeviceScrub scrub =
-                    new DeviceScrub(store, new ScrubFile(directory), settings, reports, counted);
-            tasks.whileNeeded(
-                    DeviceScrub.STEP, scrub::hasWork, "scrub-" + store.device(), scrub::step);
-        }
+        DeviceScrub scrub =
+                new DeviceScrub(store, new ScrubFile(directory), settings, reports, counted);
+        Runnable wake =
+                tasks.whileNeeded(
+                        DeviceScrub.STEP, scrub::hasWork, "scrub-" + store.device(), scrub::step);
+        store.onDamagedSnapshotRead((mirror, page) -> {
+            if (scrub.suspect(mirror, page)) {
+                wake.run();
+            }
+        });
         return new DeviceMonitor(store, directory, counted);
     }
 

@@ -38,9 +38,9 @@ public sealed interface StoreRequest {
     record Read(BlockRange range) implements StoreRequest {}
 
     /**
-     * Scrubs one page (256 blocks) of the mirror: verifies the checksums of its blocks and of the
-     * part of the block map that describes them. It reads from the disk and bypasses all caches. It
-     * runs in the background and may take long.
+     * Scrubs one page (256 blocks) of the mirror: verifies the checksums of its blocks, including
+     * the old versions that snapshots need, and of the part of the block map that describes them.
+     * It reads from the disk and bypasses all caches. It runs in the background and may take long.
      */
     record Verify(int page) implements StoreRequest {}
 

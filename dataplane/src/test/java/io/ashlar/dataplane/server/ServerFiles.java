@@ -1,13 +1,15 @@
 package io.ashlar.dataplane.server;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
-/** Lists the files of a server that may be running. */
+/** Lists and damages the files of a server that may be running. */
 final class ServerFiles {
 
     private ServerFiles() {}
@@ -25,5 +27,18 @@ final class ServerFiles {
             }
         }
         return found;
+    }
+
+    /** Flips a bit in the log's copy of a block. */
+    static void corrupt(Path log, byte[] block) throws IOException {
+        byte[] bytes = Files.readAllBytes(log);
+        int at = 0;
+        while (!Arrays.equals(bytes, at, at + block.length, block, 0, block.length)) {
+            at += 8;
+        }
+        try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "rw")) {
+            file.seek(at);
+            file.write(bytes[at] ^ 1);
+        }
     }
 }

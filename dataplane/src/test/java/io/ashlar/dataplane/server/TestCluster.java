@@ -296,15 +296,23 @@ final class TestCluster implements AutoCloseable {
 
     /** Returns the same configuration with direct writes and inline I/O switched as given. */
     static ServerConfig withSwitches(ServerConfig usual, boolean directWrites, boolean inlineIo) {
-        return with(usual, directWrites, inlineIo, usual.leaseFollowDelay());
+        return with(usual, directWrites, inlineIo, usual.leaseFollowDelay(), usual.scrub());
     }
 
     static ServerConfig withLeaseFollowDelay(ServerConfig usual, Duration delay) {
-        return with(usual, usual.directWrites(), usual.inlineIo(), delay);
+        return with(usual, usual.directWrites(), usual.inlineIo(), delay, usual.scrub());
+    }
+
+    static ServerConfig withScrub(ServerConfig usual, ServerConfig.Scrub scrub) {
+        return with(usual, usual.directWrites(), usual.inlineIo(), usual.leaseFollowDelay(), scrub);
     }
 
     private static ServerConfig with(
-            ServerConfig usual, boolean directWrites, boolean inlineIo, Duration leaseFollowDelay) {
+            ServerConfig usual,
+            boolean directWrites,
+            boolean inlineIo,
+            Duration leaseFollowDelay,
+            ServerConfig.Scrub scrub) {
         return new ServerConfig(
                 usual.server(),
                 usual.zone(),
@@ -318,7 +326,7 @@ final class TestCluster implements AutoCloseable {
                 usual.shards(),
                 usual.timing(),
                 usual.resyncBytesPerSecond(),
-                usual.scrub(),
+                scrub,
                 usual.security(),
                 usual.mapBytes(),
                 usual.advertised(),

@@ -14,11 +14,7 @@ import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.UnreadableRange;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
-import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -58,7 +54,7 @@ final class UnreadableBlockTest {
             try (NbdClient client = cluster.connect(source, "db")) {
                 client.write(BAD, block);
                 client.flush();
-                corrupt(cluster.device(source).resolve("log"), block);
+                ServerFiles.corrupt(cluster.device(source).resolve("log"), block);
 
                 Command move =
                         new Command.MoveMirrors(
@@ -98,18 +94,5 @@ final class UnreadableBlockTest {
         return cluster.client().ask(new Query.ShowStatus()) instanceof Answer.Status status
                 ? Optional.of(status.problems())
                 : Optional.empty();
-    }
-
-    /** Flips a bit in the log's copy of a block. */
-    private static void corrupt(Path log, byte[] block) throws IOException {
-        byte[] bytes = Files.readAllBytes(log);
-        int at = 0;
-        while (!Arrays.equals(bytes, at, at + block.length, block, 0, block.length)) {
-            at += 8;
-        }
-        try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "rw")) {
-            file.seek(at);
-            file.write(bytes[at] ^ 1);
-        }
     }
 }

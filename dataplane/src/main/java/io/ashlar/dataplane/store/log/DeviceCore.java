@@ -53,6 +53,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -162,6 +163,11 @@ final class DeviceCore {
     /** Returns the live bytes of each mirror. */
     Map<MirrorId, Long> mirrorSizes() {
         return MirrorSizes.of(device);
+    }
+
+    /** See {@link LogStore#onDamagedSnapshotRead}. Thread-safe. */
+    void onDamagedSnapshotRead(ObjIntConsumer<MirrorId> listener) {
+        reads.onDamagedSnapshotRead(listener);
     }
 
     void probe() {

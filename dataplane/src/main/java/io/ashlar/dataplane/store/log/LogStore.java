@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 
 /**
  * The log-structured {@link DeviceStore}, in a directory that {@link DeviceFormat} has formatted.
@@ -122,6 +123,14 @@ public final class LogStore implements DeviceStore {
      */
     public void probe() {
         thread.probe();
+    }
+
+    /**
+     * Sets the listener for the mirror and page in which a snapshot read has found a damaged block.
+     * No coordinator sees such reads. The listener runs on any thread, and must not block.
+     */
+    public void onDamagedSnapshotRead(ObjIntConsumer<MirrorId> listener) {
+        thread.core().onDamagedSnapshotRead(listener);
     }
 
     /** Returns the bytes written to the log since the device was opened. */

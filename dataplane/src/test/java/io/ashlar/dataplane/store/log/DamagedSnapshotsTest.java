@@ -102,13 +102,46 @@ class DamagedSnapshotsTest {
     }
 
     @Test
-    void aBadOldVersionIsNoBadBlock() {
+    void aBadOldVersionHarmsOnlyTheSnapshot() {
         long at = mirror().versions.asOf(REWRITTEN, CUT.at().seq()).at(REWRITTEN);
         disk.flip("log", at * Byte.SIZE);
         assertBadAsOf(REWRITTEN);
         assertGoodAsOf(KEPT, payload(2, 1));
         assertReads(payload(4, 1), REWRITTEN);
-        assertInstanceOf(StoreAnswer.Verified.class, device.settle(M1, new StoreRequest.Verify(0)));
+    }
+
+    @Test
+    void theScrubReportsABadOldVersionUntilACopyReplacesIt() {
+        PageImage good = image(M1);
+        long at = mirror().versions.asOf(REWRITTEN, CUT.at().seq()).at(REWRITTEN);
+        disk.flip("log", at * Byte.SIZE);
+
+        StoreAnswer.Corrupt bad = assertInstanceOf(StoreAnswer.Corrupt.class, scrub());
+        assertArrayEquals(new long[] {REWRITTEN}, bad.bad());
+        assertArrayEquals(new long[] {1}, bad.seqs());
+
+        done(new StoreRequest.Append(new JournalRecord.CopyPage(good)));
+        assertInstanceOf(StoreAnswer.Verified.class, scrub());
+        assertGoodAsOf(REWRITTEN, payload(1, 1));
+    }
+
+    @Test
+    void theScrubReportsTheVersionsOfADamagedLayerPageUntilACopyReplacesThem() throws IOException {
+        PageImage good = image(M1);
+        StoredPage page = Objects.requireNonNull(mirror().versions.maps().getLast().index().get(0));
+        disk.flip("log", page.changesAt() * Byte.SIZE);
+        open();
+
+        StoreAnswer.Corrupt bad = assertInstanceOf(StoreAnswer.Corrupt.class, scrub());
+        assertArrayEquals(new long[] {REWRITTEN}, bad.bad());
+
+        done(new StoreRequest.Append(new JournalRecord.CopyPage(good)));
+        assertInstanceOf(StoreAnswer.Verified.class, scrub());
+        assertGoodAsOf(REWRITTEN, payload(1, 1));
+    }
+
+    private StoreAnswer scrub() {
+        return device.settle(M1, new StoreRequest.Verify(0));
     }
 
     @Test

@@ -14,7 +14,10 @@ import io.ashlar.dataplane.store.log.task.IoTask;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,10 +28,9 @@ import org.slf4j.LoggerFactory;
  * index that locate those pages in the log. It reads from the disk and bypasses the page cache.
  *
  * <ul>
- *   <li>Damage to the current version of a block is reported in the reply.
+ *   <li>A block with a damaged version is reported in the reply, with the seq of its current
+ *       version if that is damaged.
  *   <li>A damaged map page or index part is rewritten from memory by the next checkpoint.
- *   <li>Damage to an old version is only logged. A client that reads it is served by another
- *       mirror.
  * </ul>
  *
  * <p>The task is created and completed on the device thread. The caller must first write all
@@ -61,11 +63,13 @@ final class PageScrub implements IoTask {
         private boolean pageIntact = true;
         private boolean partIntact = true;
 
-        Stored(BlockMap map) {
+        Stored(BlockMap map, List<List<MapPage>> needed) {
             this.map = map;
             MapPage now = map.page(page);
             for (int i = 0; i < Blocks.PER_PAGE; i++) {
-                read.add(i, now, i);
+                if (map.layer() == 0 || (!needed.isEmpty() && needed.get(i).contains(now))) {
+                    read.add(i, now, i);
+                }
             }
             this.whole = map.index().get(page);
             // An index part is verified together with its first page.
@@ -109,15 +113,6 @@ final class PageScrub implements IoTask {
                 warn("index part", page / MapIndex.PAGES);
                 map.index().touch(page / MapIndex.PAGES);
             }
-            if (map.layer() > 0 && !read.allValid()) {
-                LOG.warn(
-                        "device {}: {} blocks in page {} of mirror {} that only snapshots"
-                                + " need are damaged: they will be read from other mirrors",
-                        device.superblock.device(),
-                        read.bad().length,
-                        page,
-                        mirror.row.id());
-            }
         }
     }
 
@@ -127,7 +122,19 @@ final class PageScrub implements IoTask {
         this.page = page;
         this.reply = reply;
         this.disk = device.log.onDisk().legible();
-        this.stored = mirror.versions.maps().stream().map(Stored::new).toList();
+        List<List<MapPage>> needed = neededVersions(mirror, page);
+        this.stored = mirror.versions.maps().stream().map(map -> new Stored(map, needed)).toList();
+    }
+
+    /**
+     * Returns, for each block, the map pages with its old versions that snapshots need; empty if
+     * the page has no old versions. Others only wait to be freed, and no repair would replace them.
+     */
+    private static List<List<MapPage>> neededVersions(MirrorState mirror, int page) {
+        List<MapPage> old = mirror.versions.old(page);
+        return IntStream.range(0, old.isEmpty() ? 0 : Blocks.PER_PAGE)
+                .mapToObj(index -> mirror.versions.needed(old, page, index))
+                .toList();
     }
 
     /** Returns whether there is anything to read. */
@@ -147,11 +154,18 @@ final class PageScrub implements IoTask {
         stored.forEach(Stored::release);
         stored.forEach(Stored::repair);
         long bytes = stored.stream().mapToLong(one -> one.read.dataBytes()).sum();
+        SortedMap<Long, Long> bad = new TreeMap<>();
+        for (Stored one : stored) {
+            for (int i : one.read.bad()) {
+                bad.putIfAbsent((long) page * Blocks.PER_PAGE + i, one.read.seq(i));
+            }
+        }
         reply.accept(
-                Reads.answer(
-                        stored.getFirst().read,
-                        i -> (long) page * Blocks.PER_PAGE + i,
-                        () -> new StoreAnswer.Verified(bytes)));
+                bad.isEmpty()
+                        ? new StoreAnswer.Verified(bytes)
+                        : new StoreAnswer.Corrupt(
+                                bad.keySet().stream().mapToLong(Long::longValue).toArray(),
+                                bad.values().stream().mapToLong(Long::longValue).toArray()));
     }
 
     @Override

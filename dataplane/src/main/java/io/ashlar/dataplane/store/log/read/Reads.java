@@ -1,7 +1,9 @@
 package io.ashlar.dataplane.store.log.read;
 
 import io.ashlar.common.block.BlockRange;
+import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
+import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.journal.Cut;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.file.CachedBytes;
@@ -16,6 +18,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -30,6 +33,7 @@ public final class Reads {
     private final IoTaskRunner ioTasks;
     private final Optional<ScatteredReads> scattered;
 
+    private volatile ObjIntConsumer<MirrorId> damageListener = (_, _) -> {};
     private boolean probing;
 
     public Reads(Device device, LogTail tail, IoTaskRunner ioTasks) {
@@ -67,7 +71,23 @@ public final class Reads {
             long block = range.first() + i;
             read.add(i, mirror.versions.asOf(block, cut.at().seq()), BlockMap.indexOf(block));
         }
-        start(read, () -> answer(range, read), reply);
+        MirrorId id = mirror.row.id();
+        start(read, () -> reportingDamage(id, answer(range, read)), reply);
+    }
+
+    private StoreAnswer reportingDamage(MirrorId mirror, StoreAnswer answer) {
+        if (answer instanceof StoreAnswer.Corrupt corrupt) {
+            Arrays.stream(corrupt.bad())
+                    .mapToInt(block -> (int) (block / Blocks.PER_PAGE))
+                    .distinct()
+                    .forEach(page -> damageListener.accept(mirror, page));
+        }
+        return answer;
+    }
+
+    /** See {@code LogStore.onDamagedSnapshotRead}. Thread-safe. */
+    public void onDamagedSnapshotRead(ObjIntConsumer<MirrorId> listener) {
+        damageListener = listener;
     }
 
     public void image(MirrorState mirror, int page, long[] mask, Consumer<StoreAnswer> reply)
