@@ -26,8 +26,8 @@ import io.ashlar.ops.action.MirrorMoves;
 import io.ashlar.ops.cli.image.DeviceReports;
 import io.ashlar.ops.cli.image.MirrorExport;
 import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.report.DeviceExportReport;
 import io.ashlar.ops.report.DoneReport;
-import io.ashlar.ops.report.ExportReport;
 import io.ashlar.ops.report.VerifyReport;
 import io.ashlar.ops.tables.Survey;
 import java.nio.file.Path;
@@ -315,7 +315,7 @@ final class DeviceCommands {
                 origins.forEach(origin -> devices.add(DeviceInspector.open(origin)));
             }
             MirrorExport export = new MirrorExport(devices, image, add, keys);
-            ExportReport report =
+            DeviceExportReport report =
                     volume.isPresent() && mirror.isEmpty()
                             ? export.volume(volume.get(), extentSize)
                             : export.mirror(

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.common.block.BlockRange;
+import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.config.ByteSize;
@@ -205,6 +206,38 @@ class DeviceCliTest {
         assertEquals("[1]", done.get("missingExtents").toString());
         assertTrue(done.get("behind").asBoolean(), "no activation told it that it is in sync");
         assertArrayEquals(content, Files.readAllBytes(image));
+    }
+
+    @Test
+    void listsTheBlocksThatAResyncHadYetToCopy() throws IOException {
+        BlockSet stale = new BlockSet();
+        stale.add(new BlockRange(255, 3));
+        stale.add(new BlockRange(511, 1));
+        try (LogStore store = LogStore.open(device, CLUSTER)) {
+            JournalRecord start = new JournalRecord.ResyncStart(new Position(2, 9), stale);
+            done(store, new MirrorId(10), new StoreRequest.Append(start));
+        }
+
+        assertEquals(List.of("1044480+12288", "2093056+4096"), notCopied("10"));
+    }
+
+    @Test
+    void aNewMirrorWhoseResyncHasNotBegunLacksEverything() throws IOException {
+        try (LogStore store = LogStore.open(device, CLUSTER)) {
+            done(store, new MirrorId(11), new StoreRequest.Create(label(1, EXTENT_BLOCKS)));
+        }
+
+        assertEquals(List.of("0+2097152"), notCopied("11"));
+    }
+
+    /** Exports a mirror, which must exit with 1, and returns each listed offset and length. */
+    private List<String> notCopied(String mirror) throws IOException {
+        String image = scratch.resolve("image").toString();
+        List<String> ranges = new ArrayList<>();
+        json(1, "export", device.toString(), "--mirror", mirror, "--to", image)
+                .get("notCopied")
+                .forEach(range -> ranges.add(range.get("offset") + "+" + range.get("length")));
+        return ranges;
     }
 
     @Test

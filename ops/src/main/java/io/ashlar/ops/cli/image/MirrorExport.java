@@ -12,12 +12,15 @@ import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.dataplane.store.log.BadBlock;
 import io.ashlar.dataplane.store.log.DeviceInspector;
 import io.ashlar.dataplane.store.log.DeviceReport;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.ops.report.DeviceExportReport;
+import io.ashlar.ops.report.DeviceExportReport.Range;
 import io.ashlar.ops.report.ExportReport;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -64,7 +67,7 @@ public final class MirrorExport {
     }
 
     /** Exports one mirror to an image of its extent's size. */
-    public ExportReport mirror(long id, Optional<ByteSize> extentSize) {
+    public DeviceExportReport mirror(long id, Optional<ByteSize> extentSize) {
         StoredMirror mirror =
                 mirrors.stream()
                         .filter(m -> m.id().value() == id)
@@ -83,7 +86,7 @@ public final class MirrorExport {
     /**
      * Exports a volume's mirrors to an image of the volume's size, with holes for missing extents.
      */
-    public ExportReport volume(String name, Optional<ByteSize> extentSize) {
+    public DeviceExportReport volume(String name, Optional<ByteSize> extentSize) {
         List<StoredMirror> here =
                 mirrors.stream().filter(m -> m.label().volumeName().equals(name)).toList();
         if (here.isEmpty()) {
@@ -178,9 +181,39 @@ public final class MirrorExport {
                     .map(key -> keys.unwrap(key, "volume '" + label.volumeName() + "'").cipher())
                     .orElse(BlockCipher.NONE);
         }
+
+        /** Returns the ranges that the mirror is known to lack, in an image of this size. */
+        List<Range> notCopied(long imageBytes) {
+            long blocks = mirror.label().extentBlocks();
+            if (neverFilled()) {
+                return List.of(range(0, blocks, imageBytes));
+            }
+            List<Range> ranges = new ArrayList<>();
+            long first = 0;
+            while (first < blocks) {
+                long end = mirror.stale().runEnd(first, blocks);
+                if (mirror.stale().contains(first)) {
+                    ranges.add(range(first, end, imageBytes));
+                }
+                first = end;
+            }
+            return ranges;
+        }
+
+        /** Whether the mirror was created, but neither began a resync nor was ever in sync. */
+        private boolean neverFilled() {
+            return mirror.last().equals(Position.START)
+                    && !mirror.standing().roster().inSync().contains(mirror.id());
+        }
+
+        private Range range(long first, long end, long imageBytes) {
+            long offset = at + (first << Blocks.SHIFT);
+            long limit = Math.min(at + (end << Blocks.SHIFT), imageBytes);
+            return new Range(mirror.id().value(), offset, limit - offset);
+        }
     }
 
-    private ExportReport write(
+    private DeviceExportReport write(
             List<Part> parts, long bytes, List<Integer> missing, boolean behind) {
         List<BadBlock> bad = new ArrayList<>();
         List<BlockCipher> ciphers = parts.stream().map(part -> part.cipher(keys)).toList();
@@ -206,16 +239,19 @@ public final class MirrorExport {
             throw new StorageException(
                     ErrorCode.IO, "image " + image + " cannot be written: " + Reason.of(e), e);
         }
-        return new ExportReport(
-                image.toString(),
-                bytes,
-                parts.stream().map(part -> part.mirror.id().value()).toList(),
-                missing,
-                behind || inherited.behind(),
-                DeviceReports.of(bad),
-                inherited.missing(),
-                inherited.unknown(),
-                inherited.unverified());
+        ExportReport export =
+                new ExportReport(
+                        image.toString(),
+                        bytes,
+                        parts.stream().map(part -> part.mirror.id().value()).toList(),
+                        missing,
+                        behind || inherited.behind(),
+                        DeviceReports.of(bad),
+                        inherited.missing(),
+                        inherited.unknown(),
+                        inherited.unverified());
+        return new DeviceExportReport(
+                export, parts.stream().flatMap(part -> part.notCopied(bytes).stream()).toList());
     }
 
     /** Whether other mirrors may hold newer acknowledged writes, as far as this device knows. */

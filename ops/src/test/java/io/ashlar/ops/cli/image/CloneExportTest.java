@@ -26,6 +26,7 @@ import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.log.DeviceFormat;
 import io.ashlar.dataplane.store.log.DeviceInspector;
 import io.ashlar.dataplane.store.log.LogStore;
+import io.ashlar.ops.report.DeviceExportReport;
 import io.ashlar.ops.report.ExportReport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -132,12 +133,15 @@ final class CloneExportTest {
         return export(export -> export.volume(volume, Optional.empty()), devices);
     }
 
-    private ExportReport export(Function<MirrorExport, ExportReport> what, String... devices) {
+    private ExportReport export(
+            Function<MirrorExport, DeviceExportReport> what, String... devices) {
         List<DeviceInspector> open =
                 Stream.of(devices).map(directory::resolve).map(DeviceInspector::open).toList();
         try {
             return what.apply(
-                    new MirrorExport(open, directory.resolve("image"), false, MasterKeys.NONE));
+                            new MirrorExport(
+                                    open, directory.resolve("image"), false, MasterKeys.NONE))
+                    .export();
         } finally {
             open.forEach(DeviceInspector::close);
         }
