@@ -31,13 +31,12 @@ public final class BackupHold implements AutoCloseable {
      *
      * @param writeTimeout how long to wait for a change of the store. A store that can still be
      *     read must not delay a restore by the minutes for which its writes are retried
+     * @param deletionTime how long a deletion normally takes after it has stored its marker
      */
-    record Timing(Duration heartbeat, Duration writeTimeout) {
-        static final Timing DEFAULT = new Timing(Duration.ofMinutes(1), Duration.ofSeconds(15));
+    record Timing(Duration heartbeat, Duration writeTimeout, Duration deletionTime) {
+        static final Timing DEFAULT =
+                new Timing(Duration.ofMinutes(1), Duration.ofSeconds(15), Duration.ofSeconds(5));
     }
-
-    /** A deletion normally ends within this time after it has stored its marker. */
-    private static final Duration DELETION_TIME = Duration.ofSeconds(5);
 
     private static final Duration POLL = Duration.ofMillis(100);
 
@@ -114,8 +113,8 @@ public final class BackupHold implements AutoCloseable {
 
     /** Waits briefly for running deletions of the backup, and returns whether none is left. */
     private boolean awaitDeletions(Instant heldSince) {
-        Instant recent = heldSince.minus(DELETION_TIME);
-        for (long polls = DELETION_TIME.dividedBy(POLL); ; polls--) {
+        Instant recent = heldSince.minus(timing.deletionTime);
+        for (long polls = timing.deletionTime.dividedBy(POLL); ; polls--) {
             List<Holds.Stored> markers = holds.deletionMarkers(backup.name());
             if (polls == 0 || markers.stream().noneMatch(one -> one.modified().isAfter(recent))) {
                 return markers.isEmpty();

@@ -207,8 +207,11 @@ public final class Backups implements AutoCloseable {
      * @throws StorageException {@code NOT_FOUND} if the backup was deleted
      */
     public BackupHold hold(Backup backup, UUID id, String owner) {
-        return BackupHold.take(
-                store(backup.volume()), backup, id, owner, BackupHold.Timing.DEFAULT);
+        return hold(backup, id, owner, BackupHold.Timing.DEFAULT);
+    }
+
+    BackupHold hold(Backup backup, UUID id, String owner, BackupHold.Timing timing) {
+        return BackupHold.take(store(backup.volume()), backup, id, owner, timing);
     }
 
     /** Lists the holds on the backups of one volume, or of all. */

@@ -17,8 +17,8 @@ final class FaultyStore extends ForwardingStore {
         /** The request takes effect, and the process is killed. */
         KILLS,
         /**
-         * A pack is acknowledged but not stored, a range is read as zeros, or a listing of backups
-         * or packs lacks its last entry.
+         * A pack or hold is acknowledged but not stored, a range is read as zeros, or a listing of
+         * backups or packs lacks its last entry.
          */
         LIES
     }
@@ -83,7 +83,9 @@ final class FaultyStore extends ForwardingStore {
                     super.write(name, bytes);
                     return name;
                 };
-        request(honest, () -> name.contains("/packs/") ? name : honest.get());
+        request(
+                honest,
+                () -> name.contains("/packs/") || name.contains("/hold-") ? name : honest.get());
     }
 
     @Override

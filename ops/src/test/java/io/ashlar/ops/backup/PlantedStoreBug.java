@@ -23,7 +23,10 @@ enum PlantedStoreBug {
     ACKNOWLEDGED_PACKS_ARE_NOT_LISTED,
     DAMAGE_MARKERS_ARE_IGNORED,
     BACKUPS_ARE_LISTED_ONLY_ONCE,
-    PACKS_ARE_DELETED_WHEN_THE_ROOT_FAILS;
+    PACKS_ARE_DELETED_WHEN_THE_ROOT_FAILS,
+    HOLDS_ARE_NOT_LISTED_AFTER_THE_DELETION_MARKER,
+    DELETION_MARKERS_ARE_IGNORED,
+    ACKNOWLEDGED_HOLDS_ARE_NOT_LISTED;
 
     /** Runs the part of the enumeration that finds this bug. */
     void enumerate() {
@@ -40,6 +43,9 @@ enum PlantedStoreBug {
                     enumeration.alone(Operation.CREATE);
             case BACKUPS_ARE_LISTED_ONLY_ONCE, PACKS_ARE_DELETED_WHEN_THE_ROOT_FAILS ->
                     enumeration.alone(Operation.PRUNE);
+            case HOLDS_ARE_NOT_LISTED_AFTER_THE_DELETION_MARKER, DELETION_MARKERS_ARE_IGNORED ->
+                    enumeration.nested(Operation.PRUNE, Operation.RESTORE);
+            case ACKNOWLEDGED_HOLDS_ARE_NOT_LISTED -> enumeration.alone(Operation.RESTORE);
         }
     }
 
@@ -94,7 +100,8 @@ enum PlantedStoreBug {
             if (is(LOCK_EXCLUDES_NO_COMMAND) && prefix.endsWith("/lock")) {
                 return listed.stream().filter(lock -> written.containsKey(lock.name())).toList();
             }
-            if (is(ACKNOWLEDGED_PACKS_ARE_NOT_LISTED) && prefix.contains("/packs/")) {
+            if ((is(ACKNOWLEDGED_PACKS_ARE_NOT_LISTED) && prefix.contains("/packs/"))
+                    || (is(ACKNOWLEDGED_HOLDS_ARE_NOT_LISTED) && prefix.endsWith("/hold-"))) {
                 return Stream.concat(
                                 listed.stream(),
                                 written.values().stream()
@@ -104,9 +111,16 @@ enum PlantedStoreBug {
             if (is(BACKUPS_ARE_LISTED_ONLY_ONCE) && prefix.endsWith("/backups/")) {
                 return remembered(listed);
             }
-            return is(DAMAGE_MARKERS_ARE_IGNORED) && prefix.endsWith("/damaged/")
-                    ? List.of()
-                    : listed;
+            return isHidden(prefix) ? List.of() : listed;
+        }
+
+        private boolean isHidden(String prefix) {
+            return (is(DAMAGE_MARKERS_ARE_IGNORED) && prefix.endsWith("/damaged/"))
+                    || (is(DELETION_MARKERS_ARE_IGNORED) && prefix.endsWith("/deleting-"))
+                    || (is(HOLDS_ARE_NOT_LISTED_AFTER_THE_DELETION_MARKER)
+                            && prefix.endsWith("/hold-")
+                            && written.keySet().stream()
+                                    .anyMatch(name -> name.contains("/deleting-")));
         }
 
         /** A pruning lists before it locks, and then for its plan; later listings repeat that. */

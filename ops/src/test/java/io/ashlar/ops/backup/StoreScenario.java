@@ -8,12 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.objects.ObjectStore;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -27,7 +29,9 @@ final class StoreScenario {
     enum Operation {
         CREATE,
         PRUNE,
-        REPAIR
+        REPAIR,
+        /** Holds and reads the oldest backup, and stops without releasing it. */
+        RESTORE
     }
 
     /** The store before the commands. */
@@ -65,10 +69,14 @@ final class StoreScenario {
 
     private static final int KEEP = 2;
     private static final Duration BEYOND_LOCK_EXPIRY = Duration.ofMinutes(20);
+    private static final String OLDEST = "b1";
+    private static final BackupHold.Timing NO_WAIT =
+            new BackupHold.Timing(Duration.ofHours(1), Duration.ofHours(1), Duration.ZERO);
     private static final Map<History, ModelBackups> HISTORIES = new EnumMap<>(History.class);
 
     private final ModelBackups model;
     private final UnaryOperator<ObjectStore> bug;
+    private final Backup oldest;
 
     /** The backups that must be restorable unless a pruning had the right to delete them. */
     private final Set<String> promised = ConcurrentHashMap.newKeySet();
@@ -77,10 +85,14 @@ final class StoreScenario {
     private final List<StorageException> failures = new CopyOnWriteArrayList<>();
     private volatile boolean pruned;
 
+    /** Whether a restore was told that it holds the oldest backup. */
+    private volatile boolean held;
+
     /** {@code bug} wraps each command's view of the store. */
     StoreScenario(History history, UnaryOperator<ObjectStore> bug) {
         this.model = start(history).copy();
         this.bug = bug;
+        this.oldest = model.find(OLDEST);
         promised.addAll(
                 history == History.DAMAGED || history == History.INCOMPLETE
                         ? List.of("b1", "b2")
@@ -232,7 +244,30 @@ final class StoreScenario {
                     promised.addAll(sound);
                 };
             }
+            case RESTORE -> {
+                restore(backups, name);
+                yield () -> {};
+            }
         };
+    }
+
+    private static UUID holdId(String command) {
+        return UUID.nameUUIDFromBytes(command.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private void restore(Backups backups, String command) {
+        try (BackupHold hold = backups.hold(oldest, holdId(command), command, NO_WAIT)) {
+            if (hold.warning().isPresent()) {
+                return;
+            }
+            held = true;
+            ModelVolume.Restored restored = new ModelVolume.Restored();
+            assertEquals(
+                    List.of(),
+                    backups.restoreTo(oldest, restored, true, _ -> {}),
+                    OLDEST + " cannot be restored");
+            assertEquals(model.content(OLDEST), restored.content());
+        }
     }
 
     List<StorageException> failures() {
@@ -252,12 +287,20 @@ final class StoreScenario {
         checkBackups();
         assertEquals(List.of(), model.store.names("/lock"));
         assertEquals(List.of(), model.store.names("/checkpoints/"));
+        List<Hold> holds = backups.holds(Optional.empty());
+        if (!holds.isEmpty()) {
+            holds.forEach(hold -> backups.release(hold.id()));
+            backups.prune(ModelVolume.NAME, KEEP);
+        }
+        assertEquals(List.of(), model.store.names("/hold-"));
+        assertEquals(List.of(), model.store.names("/deleting-"));
     }
 
     private void checkBackups() {
         List<Backup> listed = model.list();
         List<String> restorable =
                 listed.stream().filter(model::restores).map(Backup::name).toList();
+        assertTrue(!held || restorable.contains(OLDEST), OLDEST + " was deleted, but is held");
         for (String name : promised) {
             if (listed.stream().anyMatch(backup -> backup.name().equals(name))) {
                 assertTrue(restorable.contains(name), name + " cannot be restored");

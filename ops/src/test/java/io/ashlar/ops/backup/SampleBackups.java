@@ -1,0 +1,20 @@
+package io.ashlar.ops.backup;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Fills a directory store without a cluster, for the tests of other packages. */
+public final class SampleBackups {
+    private SampleBackups() {}
+
+    /** Opens a store, and makes backups of the volume "db" with these names. */
+    public static Backups create(Path store, String... names) {
+        Backups backups = Backups.open(store.toString(), Optional.empty());
+        ModelVolume volume = new ModelVolume();
+        for (String name : names) {
+            backups.create(volume.write(0, 0, 1).snapshot(Instant.now()), name, false, _ -> {});
+        }
+        return backups;
+    }
+}
