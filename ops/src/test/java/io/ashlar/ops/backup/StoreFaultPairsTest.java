@@ -28,10 +28,17 @@ class StoreFaultPairsTest {
                         List.of(History.HEALTHY, History.DAMAGED), List.of(History.values()))) {
             StoreEnumeration enumeration = new StoreEnumeration(history, UnaryOperator.identity());
             enumeration.nested(first, second);
-            enumeration.withFaults(first, second, TestForm.choose(1, 5));
+            int samples = needsFaults(List.of(first, second), history) ? 1 : 0;
+            enumeration.withFaults(first, second, TestForm.choose(samples, 5));
             if (TestForm.choose(false, true)) {
                 enumeration.interleaved(first, second);
             }
         }
+    }
+
+    /** The short form adds faults to a restore only if the other command deletes its backup. */
+    private static boolean needsFaults(List<Operation> pair, History history) {
+        return !pair.contains(Operation.RESTORE)
+                || (pair.contains(Operation.PRUNE) && history == History.HEALTHY);
     }
 }
