@@ -364,14 +364,22 @@ public final class Backups implements AutoCloseable {
             String volume, Retention retention, Optional<String> cluster, boolean dryRun) {
         VolumeStore store = dryRun ? store(volume) : storeToChange(volume);
         return new Pruning(store)
-                .prune(retention, roots -> roots.ofCluster(cluster, store::warn), dryRun);
+                .prune(retention, roots -> roots.ofCluster(cluster, store::warn), Set.of(), dryRun);
     }
 
-    /** Prunes only the backups with the same cluster and volume id as {@code made}. */
+    /**
+     * Prunes only the backups with the same cluster and volume id as {@code made}. It keeps {@code
+     * made} even if newer backups exist, because the caller has reported it as stored, and it may
+     * belong to a group of backups that were taken at one instant.
+     */
     public Pruned pruneAfter(Backup made, Retention retention) {
         return warnOfHolds(
                 new Pruning(storeToChange(made.volume()))
-                        .prune(retention, roots -> roots.of(Root.identity(made)), false));
+                        .prune(
+                                retention,
+                                roots -> roots.of(Root.identity(made)),
+                                Set.of(made.name()),
+                                false));
     }
 
     private Pruned warnOfHolds(PruneResult result) {

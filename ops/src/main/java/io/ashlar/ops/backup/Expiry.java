@@ -10,22 +10,23 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Decides which backups have expired under a {@link Retention}. It deletes nothing itself. */
 final class Expiry {
     private static final Duration CLOCK_TOLERANCE = Duration.ofDays(1);
+    private static final Retention NEWEST = new Retention(1, 0, 0, 0, 0);
 
     private final Retention retention;
-    private final Predicate<Backup> intact;
+    private final BackupHealth health;
+    private final Predicate<Backup> deletable;
     private final Instant now;
 
-    /**
-     * Creates an instance. {@code intact} tests whether a backup is undamaged, and is called only
-     * for backups that the retention would keep.
-     */
-    Expiry(Retention retention, Predicate<Backup> intact, Instant now) {
+    /** {@code deletable} tests whether a backup will really be deleted if it has expired. */
+    Expiry(Retention retention, BackupHealth health, Predicate<Backup> deletable, Instant now) {
         this.retention = retention;
-        this.intact = intact;
+        this.health = health;
+        this.deletable = deletable;
         this.now = now;
     }
 
@@ -39,28 +40,67 @@ final class Expiry {
     List<Backup> of(List<Root> roots) {
         List<Backup> expired = new ArrayList<>();
         for (List<Root> group : Roots.byIdentity(roots)) {
-            List<Backup> backups = group.stream().map(Root::backup).toList();
+            List<Backup> backups = backups(group);
             checkTimes(backups);
-            Set<Backup> kept = kept(backups);
-            backups.stream().filter(backup -> !kept.contains(backup)).forEach(expired::add);
+            Set<Backup> kept = kept(group);
+            while (!canReplaceTheOthers(kept, backups)) {
+                kept = kept(group);
+            }
+            backups.stream().filter(Predicate.not(kept::contains)).forEach(expired::add);
         }
         return expired;
     }
 
-    private Set<Backup> kept(List<Backup> backups) {
+    private static List<Backup> backups(List<Root> roots) {
+        return roots.stream().map(Root::backup).toList();
+    }
+
+    /**
+     * The backups of one volume to keep. They include the newest of each timeline, because the last
+     * backup before a rollback of the cluster has data that no later one has.
+     */
+    private Set<Backup> kept(List<Root> roots) {
+        Set<Backup> kept = kept(retention, backups(roots));
+        roots.stream()
+                .collect(Collectors.groupingBy(root -> root.extension().timeline()))
+                .values()
+                .forEach(timeline -> kept.addAll(kept(NEWEST, backups(timeline))));
+        return kept;
+    }
+
+    private Set<Backup> kept(Retention rules, List<Backup> backups) {
         List<Backup> candidates = new ArrayList<>(backups);
         Set<Backup> kept = new HashSet<>();
         boolean damaged = true;
         while (damaged && kept.size() < backups.size()) {
             damaged = false;
-            for (Backup backup : retention.keep(candidates)) {
-                if (kept.add(backup) && !intact.test(backup)) {
+            for (Backup backup : rules.keep(candidates)) {
+                if (kept.add(backup) && !health.isIntact(backup)) {
                     candidates.remove(backup);
                     damaged = true;
                 }
             }
         }
         return kept;
+    }
+
+    /**
+     * Looks for damage that is not known yet in each kept backup that follows expired ones. It is
+     * compared with the oldest of them: data that it shares with that one is also in the others.
+     */
+    private boolean canReplaceTheOthers(Set<Backup> kept, List<Backup> backups) {
+        List<Backup> replaced = new ArrayList<>();
+        for (Backup backup : backups) {
+            if (!kept.contains(backup) && deletable.test(backup)) {
+                replaced.add(backup);
+            } else if (kept.contains(backup) && health.isIntact(backup) && !replaced.isEmpty()) {
+                if (!health.canReplace(backup, replaced.getFirst())) {
+                    return false;
+                }
+                replaced.clear();
+            }
+        }
+        return true;
     }
 
     private void checkTimes(List<Backup> backups) {

@@ -128,6 +128,10 @@ final class Holds {
                 .toList();
     }
 
+    List<Hold> on(String backup) {
+        return list(hold -> hold.backup.equals(backup));
+    }
+
     /** Removes the holds with this id, and returns them. */
     List<Hold> release(UUID id) {
         List<Hold> released = list(hold -> hold.id.equals(id));
@@ -148,22 +152,17 @@ final class Holds {
     }
 
     /**
-     * Deletes a backup's root, unless the backup is held.
+     * Deletes a backup's root, unless the backup is held. Callers skip the backups that they know
+     * to be held, because a kill could leave a marker that makes a resumed restore warn.
      *
      * @return the holds that prevented the deletion; empty if the root was deleted
      */
     List<Hold> deleteUnlessHeld(VolumeLock lock, String backup) {
-        Predicate<Stored> onBackup = hold -> hold.backup.equals(backup);
-        // Without this first listing, each pruning would mark a held backup, and a kill could leave
-        // that marker behind.
-        List<Hold> holds = list(onBackup);
-        if (!holds.isEmpty()) {
-            return holds;
-        }
+        List<Hold> holds;
         String marker = store.deletionMarkers() + backup + "@" + UUID.randomUUID();
         try {
             objects.write(marker, new byte[0]);
-            holds = list(onBackup);
+            holds = on(backup);
             lock.check();
         } catch (StorageException e) {
             removeMarker(marker, e);

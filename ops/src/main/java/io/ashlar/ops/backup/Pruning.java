@@ -3,6 +3,7 @@ package io.ashlar.ops.backup;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,6 +17,9 @@ import java.util.stream.Stream;
  * to. Used by one thread.
  */
 final class Pruning {
+    /** The expired backups to delete, and the holds on other expired backups. */
+    private record Plan(List<String> delete, List<Hold> held) {}
+
     private final VolumeStore store;
     private final Holds holds;
 
@@ -29,8 +33,13 @@ final class Pruning {
      * unreferenced blocks. Holds have no influence on which backups expire.
      *
      * @param scope selects the backups to which the retention applies
+     * @param spared the names of backups that are kept even if they have expired
      */
-    PruneResult prune(Retention retention, Function<Roots, List<Root>> scope, boolean dryRun) {
+    PruneResult prune(
+            Retention retention,
+            Function<Roots, List<Root>> scope,
+            Set<String> spared,
+            boolean dryRun) {
         if (retention.isEmpty()) {
             throw new StorageException(
                     ErrorCode.INVALID,
@@ -39,18 +48,16 @@ final class Pruning {
         requireBackups();
         if (dryRun) {
             Roots roots = Roots.read(store);
-            List<String> expired = expired(roots, retention, scope);
-            List<Hold> held = holds.list(hold -> expired.contains(hold.backup()));
-            List<String> deleted = without(expired, held);
-            long bytes = new Garbage(store, roots, Set.copyOf(deleted)).bytes();
-            return new PruneResult(new Backups.Pruned(deleted, bytes), held);
+            Plan plan = plan(roots, retention, scope, spared);
+            long bytes = new Garbage(store, roots, Set.copyOf(plan.delete)).bytes();
+            return new PruneResult(new Backups.Pruned(plan.delete, bytes), plan.held);
         }
         try (VolumeLock lock = VolumeLock.take(store)) {
             Roots roots = Roots.read(store);
-            List<String> expired = expired(roots, retention, scope);
-            List<Hold> held = new ArrayList<>();
-            expired.forEach(name -> held.addAll(holds.deleteUnlessHeld(lock, name)));
-            List<String> deleted = without(expired, held);
+            Plan plan = plan(roots, retention, scope, spared);
+            List<Hold> held = new ArrayList<>(plan.held);
+            plan.delete.forEach(name -> held.addAll(holds.deleteUnlessHeld(lock, name)));
+            List<String> deleted = without(plan.delete, held);
             long bytes = freeAndRepack(lock, roots, deleted);
             return new PruneResult(new Backups.Pruned(deleted, bytes), List.copyOf(held));
         } finally {
@@ -74,17 +81,27 @@ final class Pruning {
         }
     }
 
-    private List<String> expired(
-            Roots roots, Retention retention, Function<Roots, List<Root>> scope) {
+    private Plan plan(
+            Roots roots,
+            Retention retention,
+            Function<Roots, List<Root>> scope,
+            Set<String> spared) {
         if (roots.readable().isEmpty() && roots.unreadable().isEmpty()) {
             throw Roots.noBackup(store.volume());
         }
+        List<Hold> all = holds.list(_ -> true);
+        Set<String> staying = new HashSet<>(spared);
+        all.forEach(hold -> staying.add(hold.backup()));
         Expiry expiry =
                 new Expiry(
                         retention,
-                        StoredPacks.list(store)::isIntact,
+                        new BackupHealth(store),
+                        backup -> !staying.contains(backup.name()),
                         store.environment().clock().instant());
-        return expiry.of(scope.apply(roots)).stream().map(Backup::name).toList();
+        List<String> expired = expiry.of(scope.apply(roots)).stream().map(Backup::name).toList();
+        return new Plan(
+                expired.stream().filter(name -> !staying.contains(name)).toList(),
+                all.stream().filter(hold -> expired.contains(hold.backup())).toList());
     }
 
     /**
@@ -136,14 +153,18 @@ final class Pruning {
                         ErrorCode.NOT_FOUND,
                         "there is no backup '%s@%s'".formatted(store.volume(), name));
             }
-            List<Hold> held = holds.deleteUnlessHeld(lock, name);
-            if (!held.isEmpty()) {
-                throw new StorageException(
-                        ErrorCode.IN_USE,
-                        held.stream().map(Hold::description).collect(Collectors.joining("; ")));
-            }
+            requireNone(holds.on(name));
+            requireNone(holds.deleteUnlessHeld(lock, name));
             return new Backups.Pruned(
                     List.of(name), freed(roots, deleteGarbage(lock, roots, List.of(name))));
+        }
+    }
+
+    private static void requireNone(List<Hold> held) {
+        if (!held.isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.IN_USE,
+                    held.stream().map(Hold::description).collect(Collectors.joining("; ")));
         }
     }
 

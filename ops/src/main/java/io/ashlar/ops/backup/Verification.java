@@ -4,11 +4,14 @@ import io.ashlar.common.block.Blocks;
 import io.ashlar.common.error.StorageException;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -51,10 +54,35 @@ final class Verification {
      * whole fails.
      */
     List<Backups.Checked> run(List<Backup> backups) {
+        return run(backups, _ -> true, _ -> true);
+    }
+
+    /** Like {@link #run(Backup)}, but skips the leaves and chunks that another backup also uses. */
+    List<String> runExceptShared(Backup backup, Backup other) {
+        Set<Place> shared = leaves(backup);
+        shared.retainAll(leaves(other));
+        return run(
+                        List.of(backup, other),
+                        part -> !shared.contains(part.place()),
+                        users -> !users.get(1))
+                .getFirst()
+                .damage();
+    }
+
+    private Set<Place> leaves(Backup backup) {
+        return store.mapIfReadable(backup).stream()
+                .flatMap(map -> map.parts().values().stream())
+                .map(BackupMap.Part::place)
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+
+    /** {@code chunks} selects chunks by the indexes of the backups that use them. */
+    private List<Backups.Checked> run(
+            List<Backup> backups, Predicate<BackupMap.Part> parts, Predicate<BitSet> chunks) {
         Findings findings = new Findings(backups.size());
         try (PackReader reader = new PackReader(store)) {
             new LeafVersions(store, backups, maxVersions)
-                    .visit(_ -> true, new Parts(reader, findings));
+                    .visit(parts, new Parts(reader, chunks, findings));
             reader.finish();
         }
         return IntStream.range(0, backups.size())
@@ -95,11 +123,13 @@ final class Verification {
      */
     private static final class Parts implements LeafVersions.Visitor {
         private final PackReader reader;
+        private final Predicate<BitSet> wanted;
         private final Findings findings;
         private Map<Place, Use> chunks = new HashMap<>();
 
-        Parts(PackReader reader, Findings findings) {
+        Parts(PackReader reader, Predicate<BitSet> wanted, Findings findings) {
             this.reader = reader;
+            this.wanted = wanted;
             this.findings = findings;
         }
 
@@ -119,6 +149,7 @@ final class Verification {
 
         @Override
         public boolean endOfPart() {
+            chunks.values().removeIf(use -> !wanted.test(use.backups));
             reader.read(chunks.keySet(), new Chunks(chunks, findings));
             chunks = new HashMap<>();
             return true;

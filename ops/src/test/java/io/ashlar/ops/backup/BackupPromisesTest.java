@@ -423,6 +423,71 @@ class BackupPromisesTest {
         }
 
         @Test
+        void inFavourOfABackupWhoseDamageIsNotKnownYet() {
+            model.create("tuesday");
+            model.volume.write(1, 0, 1);
+            model.create("wednesday");
+            store.flip(model.packOf("wednesday", 1, 0), 100);
+            assertEquals(List.of("monday"), model.backups().prune("db", 1).deleted());
+            model.assertRestores("tuesday");
+            assertTrue(model.warnings.getLast().contains("'db@wednesday' is damaged"));
+            model.create("thursday");
+            model.assertRestores("thursday");
+        }
+
+        @Test
+        void inFavourOfBackupsThatShareUnknownDamage() {
+            model.create("tuesday");
+            model.volume.write(1, 0, 1);
+            model.create("wednesday");
+            store.flip(model.packOf("tuesday", 0, 70), 100);
+            assertEquals(List.of(), model.backups().prune("db", 1).deleted());
+            model.assertRestores("monday");
+        }
+
+        @Test
+        void andPruningDoesNotReadSharedDataToCheckThat() {
+            model.create("tuesday");
+            String shared = model.packOf("monday", 0, 64);
+            ObjectStore view =
+                    new ForwardingStore(store) {
+                        @Override
+                        public byte[] read(String name, long offset, int length) {
+                            assertNotEquals(shared, name);
+                            return super.read(name, offset, length);
+                        }
+                    };
+            assertEquals(List.of("monday"), model.backups(view).prune("db", 1).deleted());
+        }
+
+        @Test
+        void byTheBackupsOfAClusterThatWasRolledBack() {
+            ModelVolume rolledBack = model.volume.copy();
+            model.volume.write(1, 0, 1);
+            model.create("tuesday");
+            for (String name : List.of("wednesday", "thursday")) {
+                model.backups()
+                        .create(
+                                model.snapshot(name, rolledBack, store.instant()),
+                                name,
+                                false,
+                                _ -> {});
+            }
+            model.backups().prune("db", 1);
+            assertEquals(List.of("tuesday", "thursday"), model.names());
+            model.assertRestores("tuesday");
+        }
+
+        @Test
+        void byTheScheduledRunThatHasJustMadeIt() {
+            ModelVolume.Snapshot scheduled = model.snapshot("scheduled");
+            model.create("manual");
+            Backup made = model.backups().create(scheduled, "scheduled", false, _ -> {});
+            model.backups().pruneAfter(made, new Retention(1, 0, 0, 0, 0));
+            assertEquals(List.of("scheduled", "manual"), model.names());
+        }
+
+        @Test
         void whileARootIsUnreadable() {
             model.volume.write(0, 0, 200);
             model.create("tuesday");
