@@ -19,7 +19,8 @@ WRITE_FAULT = "No data available"  # Linux turns it into ENODATA
 @scenario(*CLUSTER, "--device-bytes", DEVICE_MIB << 20, slow=True)
 def nvme_errors(stage: Stage) -> None:
     """a snapshot is read-only, a loss of unflushed writes fails one flush on each path for a
-    minute, a full cluster gives ENOSPC, and a host loses its access when the volume is unpublished
+    minute, a full cluster gives ENOSPC, a host loses its access when the volume is unpublished, and
+    its queued write fails when the volume is published again
     """
     with boot(stage) as host:
         volume = host.create(stage.volume, 256, "--block-size", "4096")
@@ -39,6 +40,28 @@ def nvme_errors(stage: Stage) -> None:
         host.refused(f"nvme connect {volume.addresses[0].options} --nqn {volume.subsystem}", "")
         host.do("dmesg | grep 'is not allowed'")
         stage.say("an unpublished volume ends its paths, and refuses new ones")
+        fences_an_ended_publication(host, host.publish(volume.name))
+        stage.say("a write from an ended publication fails after the host is published again")
+
+
+def fences_an_ended_publication(host: Host, old: Publication) -> None:
+    host.connect_all(old, "--ctrl-loss-tmo -1")
+    disk = host.disk(old)
+    host.await_paths(old, 3)
+    host.do("ip link set eth0 down")
+    host.do(f"{{ write_block {disk} 0 O; echo $? >/tmp/status; }} >/dev/null 2>&1 &")
+    host.await_live(old, "no path", lambda paths: not paths)
+    host.unpublish(old.name)
+    new = host.publish(old.name)
+    refusals = "dmesg | grep -c 'is not allowed'"
+    before = host.do(refusals)
+    host.do("ip link set eth0 up")
+    host.do(f"until [ -s /tmp/status ] || [ $({refusals}) -gt {before} ]; do sleep 1; done")
+    host.disconnect(old)  # Linux 6.1 retries a refused path
+    host.do("until [ -s /tmp/status ]; do sleep 1; done; [ $(cat /tmp/status) != 0 ]")
+    host.connect_all(new)
+    host.expect_block(host.disk(new), 0, "B")
+    host.disconnect(new)
 
 
 def protects_a_snapshot(host: Host, volume: Publication, disk: str) -> None:

@@ -1,6 +1,6 @@
 package io.ashlar.dataplane.nvme;
 
-import io.ashlar.common.id.SubsystemNqn;
+import io.ashlar.common.id.PublicationNqn;
 import io.ashlar.dataplane.front.Timeout;
 import io.ashlar.dataplane.loop.Hangup;
 import io.ashlar.dataplane.nvme.protocol.AdminCommands;
@@ -40,7 +40,7 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
             int id,
             HostConnection admin,
             Connect connect,
-            SubsystemNqn subsystem,
+            PublicationNqn subsystem,
             SubsystemDirectory.Namespace attached,
             TargetContext context) {
         ExportInfo info = attached.volume().info();
@@ -54,7 +54,7 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
                         subsystem,
                         info.sizeBytes(),
                         attached.blockBytes(),
-                        info.readOnly() || subsystem.snapshot().isPresent());
+                        info.readOnly() || subsystem.base().snapshot().isPresent());
         this.commands = new AdminCommands(this, admin::complete, connect.keepAlive());
         this.adminQueue = new AdminQueue(admin, commands, this::close);
         this.logs = new ControllerLogs(commands.events());

@@ -1,7 +1,7 @@
 package io.ashlar.dataplane.nvme;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.id.SubsystemNqn;
+import io.ashlar.common.id.PublicationNqn;
 import io.ashlar.dataplane.front.Timeout;
 import io.ashlar.dataplane.nvme.protocol.AnaState;
 import io.ashlar.dataplane.nvme.protocol.Connect;
@@ -43,7 +43,7 @@ final class PathAttachment {
 
     private final String name;
     private final EventLoop loop;
-    private final SubsystemNqn subsystem;
+    private final PublicationNqn subsystem;
     private final Connect connect;
     private final TargetContext context;
     private final Listener listener;
@@ -57,7 +57,7 @@ final class PathAttachment {
 
     PathAttachment(
             AttachedVolume volume,
-            SubsystemNqn subsystem,
+            PublicationNqn subsystem,
             Connect connect,
             TargetContext context,
             Listener listener) {

@@ -1,7 +1,7 @@
 package io.ashlar.dataplane.nvme;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.id.SubsystemNqn;
+import io.ashlar.common.id.PublicationNqn;
 import io.ashlar.dataplane.front.LoopChange;
 import io.ashlar.dataplane.front.Timeout;
 import io.ashlar.dataplane.nvme.protocol.AuthenticationCommands;
@@ -150,7 +150,7 @@ final class QueueSetup implements HostConnection.Phase {
     }
 
     private void attach(Command command, Connect connect) {
-        Optional<SubsystemNqn> subsystem = SubsystemNqn.parse(connect.subsystemNqn());
+        Optional<PublicationNqn> subsystem = PublicationNqn.parse(connect.subsystemNqn());
         if (subsystem.isEmpty()) {
             notAttached(command, connect, ErrorCode.NOT_FOUND, "it is not an Ashlar subsystem");
             return;
@@ -167,7 +167,7 @@ final class QueueSetup implements HostConnection.Phase {
     private void attached(
             Command command,
             Connect connect,
-            SubsystemNqn subsystem,
+            PublicationNqn subsystem,
             SubsystemDirectory.Namespace namespace) {
         AttachedVolume volume = namespace.volume();
         IntFunction<Controller> create =

@@ -1,6 +1,6 @@
 package io.ashlar.dataplane.nvme;
 
-import io.ashlar.common.id.SubsystemNqn;
+import io.ashlar.common.id.PublicationNqn;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Reply;
 import java.net.InetSocketAddress;
@@ -18,7 +18,7 @@ public interface SubsystemDirectory {
      * @param address a resolved address, because hosts accept no names
      * @param slot the server's slot, 0 to 510
      */
-    record Port(SubsystemNqn subsystem, InetSocketAddress address, int slot) {}
+    record Port(PublicationNqn subsystem, InetSocketAddress address, int slot) {}
 
     /**
      * An attached volume or snapshot.
@@ -33,9 +33,9 @@ public interface SubsystemDirectory {
 
     /**
      * Attaches a subsystem for a host. Fails with {@code NOT_FOUND} if it does not exist, and with
-     * {@code FENCED} if it is not published to the host. Both make a host give up the path, so they
-     * must rest on current metadata. Any other code means that the host should try again. The
-     * attachment is lost when its publication ends.
+     * {@code FENCED} if it is not published to the host under this NQN. Both make a host give up
+     * the path, so they must rest on current metadata. Any other code means that the host should
+     * try again. The attachment is lost when its publication ends.
      */
-    void attach(SubsystemNqn subsystem, String hostNqn, Reply<Namespace> reply);
+    void attach(PublicationNqn subsystem, String hostNqn, Reply<Namespace> reply);
 }

@@ -1,8 +1,8 @@
 package io.ashlar.dataplane.server;
 
-import io.ashlar.common.id.SubsystemNqn;
+import io.ashlar.common.id.PublicationNqn;
 import io.ashlar.dataplane.volume.AttachedVolume;
-import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.model.PublishedSubsystem;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,16 +21,16 @@ final class SnapshotAttachments {
     /** The interval of {@link #poll}. */
     static final Duration INTERVAL = Duration.ofSeconds(2);
 
-    private final Function<String, List<Answer.Subsystem>> published;
+    private final Function<String, List<PublishedSubsystem>> published;
     private final Set<Attachment> attachments = ConcurrentHashMap.newKeySet();
 
     /** Creates an instance. {@code published} reads what is published to a host, and may throw. */
-    SnapshotAttachments(Function<String, List<Answer.Subsystem>> published) {
+    SnapshotAttachments(Function<String, List<PublishedSubsystem>> published) {
         this.published = published;
     }
 
     /** Returns an attachment that is lost when the publication ends. Runs on its loop. */
-    AttachedVolume watch(SubsystemNqn subsystem, String host, AttachedVolume snapshot) {
+    AttachedVolume watch(PublicationNqn subsystem, String host, AttachedVolume snapshot) {
         Attachment attachment = new Attachment(subsystem, host, snapshot);
         snapshot.onLost(attachment::lose);
         attachments.add(attachment);
@@ -43,9 +43,9 @@ final class SnapshotAttachments {
         Map<String, List<Attachment>> byHost =
                 attachments.stream().collect(Collectors.groupingBy(attachment -> attachment.host));
         byHost.forEach((host, ofHost) -> {
-            Set<SubsystemNqn> valid =
+            Set<PublicationNqn> valid =
                     published.apply(host).stream()
-                            .map(Answer.Subsystem::nqn)
+                            .map(PublishedSubsystem::nqn)
                             .collect(Collectors.toSet());
             for (Attachment attachment : ofHost) {
                 if (!valid.contains(attachment.subsystem)) {
@@ -57,11 +57,11 @@ final class SnapshotAttachments {
 
     private final class Attachment extends ReadOnlyVolume {
 
-        private final SubsystemNqn subsystem;
+        private final PublicationNqn subsystem;
         private final String host;
         private Optional<Runnable> onLost = Optional.empty();
 
-        Attachment(SubsystemNqn subsystem, String host, AttachedVolume snapshot) {
+        Attachment(PublicationNqn subsystem, String host, AttachedVolume snapshot) {
             super(snapshot);
             this.subsystem = subsystem;
             this.host = host;

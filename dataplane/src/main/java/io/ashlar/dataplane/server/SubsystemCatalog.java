@@ -5,8 +5,8 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.NodeNqn;
+import io.ashlar.common.id.PublicationNqn;
 import io.ashlar.common.id.SnapshotId;
-import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.nvme.SubsystemDirectory;
 import io.ashlar.dataplane.shard.Placements;
@@ -15,9 +15,11 @@ import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Publications.Publication;
+import io.ashlar.metadata.model.PublishedSubsystem;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.net.InetSocketAddress;
@@ -90,10 +92,16 @@ final class SubsystemCatalog implements SubsystemDirectory {
         });
     }
 
-    private static List<Answer.Subsystem> published(
+    private static List<PublishedSubsystem> published(
             Function<Query, Answer> metadata, String hostNqn) {
-        return switch (metadata.apply(new Query.ListSubsystems(hostNqn))) {
-            case Answer.Subsystems found -> found.subsystems();
+        return switch (metadata.apply(new Query.ListPublished(hostNqn))) {
+            case Answer.Published found -> found.subsystems();
+            case Answer.Subsystems ofEarlierRelease ->
+                    ofEarlierRelease.subsystems().stream()
+                            .map(one ->
+                                    new PublishedSubsystem(
+                                            PublicationNqn.of(one.nqn()), one.ports()))
+                            .toList();
             case Answer.Rejected rejected ->
                     throw new StorageException(rejected.code(), rejected.message());
             case Answer other ->
@@ -103,10 +111,10 @@ final class SubsystemCatalog implements SubsystemDirectory {
     }
 
     /** Omits the servers whose names cannot be resolved. */
-    private static List<Port> ports(List<Answer.Subsystem> subsystems) {
+    private static List<Port> ports(List<PublishedSubsystem> subsystems) {
         Map<HostPort, InetSocketAddress> resolved = new HashMap<>();
         List<Port> ports = new ArrayList<>();
-        for (Answer.Subsystem subsystem : subsystems) {
+        for (PublishedSubsystem subsystem : subsystems) {
             for (NvmePort port : subsystem.ports()) {
                 InetSocketAddress address =
                         resolved.computeIfAbsent(port.address(), HostPort::resolve);
@@ -119,17 +127,17 @@ final class SubsystemCatalog implements SubsystemDirectory {
     }
 
     @Override
-    public void attach(SubsystemNqn subsystem, String hostNqn, Reply<Namespace> reply) {
+    public void attach(PublicationNqn subsystem, String hostNqn, Reply<Namespace> reply) {
         Optional<NvmePort> port = ownPort.get();
-        if (!subsystem.cluster().equals(cluster)) {
+        if (!subsystem.base().cluster().equals(cluster)) {
             reply.failed(ErrorCode.NOT_FOUND, subsystem + " belongs to another cluster");
         } else if (port.isEmpty()) {
             reply.failed(ErrorCode.UNAVAILABLE, "this server has no NVMe slot yet");
         } else {
             Request request = new Request(subsystem, hostNqn, port.get().slot(), reply);
             lookup.find(
-                    subsystem.volume(),
-                    new Query.ReadVolume(subsystem.volume()),
+                    subsystem.base().volume(),
+                    new Query.ReadVolume(subsystem.base().volume()),
                     Reply.then(request::found, reply));
         }
     }
@@ -137,12 +145,12 @@ final class SubsystemCatalog implements SubsystemDirectory {
     /** One host's request to attach a subsystem. */
     private final class Request {
 
-        private final SubsystemNqn subsystem;
+        private final PublicationNqn subsystem;
         private final String host;
         private final int slot;
         private final Reply<Namespace> reply;
 
-        Request(SubsystemNqn subsystem, String host, int slot, Reply<Namespace> reply) {
+        Request(PublicationNqn subsystem, String host, int slot, Reply<Namespace> reply) {
             this.subsystem = subsystem;
             this.host = host;
             this.slot = slot;
@@ -150,7 +158,10 @@ final class SubsystemCatalog implements SubsystemDirectory {
         }
 
         void found(VolumeLookup.Found found) {
-            subsystem.snapshot().ifPresentOrElse(id -> snapshot(found, id), () -> volume(found));
+            subsystem
+                    .base()
+                    .snapshot()
+                    .ifPresentOrElse(id -> snapshot(found, id), () -> volume(found));
         }
 
         private void volume(VolumeLookup.Found found) {
@@ -161,7 +172,7 @@ final class SubsystemCatalog implements SubsystemDirectory {
             } else if (publication.isEmpty()) {
                 refuse(found, ErrorCode.FENCED, "is not published to " + host);
             } else {
-                lookup.remember(subsystem.volume(), view);
+                lookup.remember(subsystem.base().volume(), view);
                 boolean readOnly = publication.get().readOnly();
                 opener.attach(
                         view,
@@ -189,11 +200,23 @@ final class SubsystemCatalog implements SubsystemDirectory {
 
         /** A host must not use the publication of an NBD client by claiming that client's name. */
         private Optional<Publication> ofHost(Publications publications) {
-            Optional<Long> number = NodeNqn.parse(host).map(NodeNqn::number);
             return publications
                     .of(NodeNqn.withoutNumber(host))
                     .filter(row -> Publications.isHost(row.node()))
-                    .filter(row -> number.isEmpty() || number.get() == row.number());
+                    .filter(this::isNamed);
+        }
+
+        /**
+         * Whether the two NQNs name this publication and not an ended one. A Kubernetes node that
+         * omits the number could be repeating the writes of any earlier publication.
+         */
+        private boolean isNamed(Publication row) {
+            if (!subsystem.equals(NumberedSubsystems.nqn(subsystem.base(), row))) {
+                return false;
+            }
+            return NodeNqn.parse(host)
+                    .map(node -> node.number() == row.number())
+                    .orElse(!NodeNqn.isNodeId(host) || row.readOnly() || row.number() == 1);
         }
 
         private void refuse(VolumeLookup.Found found, ErrorCode code, String reason) {

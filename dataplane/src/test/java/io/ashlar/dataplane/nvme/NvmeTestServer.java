@@ -2,6 +2,7 @@ package io.ashlar.dataplane.nvme;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.PublicationNqn;
 import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.common.metrics.Metrics;
@@ -32,7 +33,7 @@ public final class NvmeTestServer implements SubsystemDirectory, AutoCloseable {
 
     /** A volume that is published to {@link HostPdus#HOST}. */
     public record Volume(
-            SubsystemNqn nqn,
+            PublicationNqn nqn,
             MemoryDisk disk,
             MemoryVolume.Steering steering,
             EventLoop loop,
@@ -81,8 +82,11 @@ public final class NvmeTestServer implements SubsystemDirectory, AutoCloseable {
     public Volume add(long sizeBytes) {
         Volume volume =
                 new Volume(
-                        new SubsystemNqn(
-                                CLUSTER, new VolumeId(volumes.size() + 1L), Optional.empty()),
+                        PublicationNqn.of(
+                                new SubsystemNqn(
+                                        CLUSTER,
+                                        new VolumeId(volumes.size() + 1L),
+                                        Optional.empty())),
                         new MemoryDisk(sizeBytes),
                         new MemoryVolume.Steering(),
                         loops.next(),
@@ -105,7 +109,7 @@ public final class NvmeTestServer implements SubsystemDirectory, AutoCloseable {
     }
 
     @Override
-    public void attach(SubsystemNqn subsystem, String hostNqn, Reply<Namespace> reply) {
+    public void attach(PublicationNqn subsystem, String hostNqn, Reply<Namespace> reply) {
         Optional<Volume> found =
                 volumes.stream().filter(one -> one.nqn().equals(subsystem)).findFirst();
         Optional<ErrorCode> wanted = failure;
@@ -119,7 +123,7 @@ public final class NvmeTestServer implements SubsystemDirectory, AutoCloseable {
             Volume volume = found.get();
             MemoryVolume attached =
                     new MemoryVolume(
-                            "v" + subsystem.volume().value(),
+                            "v" + subsystem.base().volume().value(),
                             volume.disk(),
                             volume.steering(),
                             volume.loop());

@@ -11,6 +11,7 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.PublicationNqn;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.common.id.VolumeId;
@@ -114,6 +115,10 @@ class SubsystemCatalogTest {
     }
 
     private Namespace attach(SubsystemNqn subsystem, String host) {
+        return attach(PublicationNqn.of(subsystem), host);
+    }
+
+    private Namespace attach(PublicationNqn subsystem, String host) {
         return await(reply -> directory().attach(subsystem, host, reply));
     }
 
@@ -146,7 +151,11 @@ class SubsystemCatalogTest {
         Set<Port> expected = new HashSet<>();
         for (ServerRow row : servers()) {
             HostPort address = cluster.server(row.id().name()).nvmeAddress().orElseThrow();
-            expected.add(new Port(subsystem, address.resolve(), row.nvme().orElseThrow().slot()));
+            expected.add(
+                    new Port(
+                            PublicationNqn.of(subsystem),
+                            address.resolve(),
+                            row.nvme().orElseThrow().slot()));
         }
 
         List<Port> ports = await(reply -> directory().discover("nqn.listed", reply));
@@ -194,9 +203,31 @@ class SubsystemCatalogTest {
 
         assertEquals(ErrorCode.FENCED, failure(() -> attach(subsystem, node + ":1")));
         assertEquals(ErrorCode.FENCED, failure(() -> attach(subsystem, node + "0:3")));
+        assertEquals(ErrorCode.FENCED, failure(() -> attach(subsystem, node)));
         AttachedVolume current = attach(subsystem, node + ":3").volume();
         write(current);
         detach(current);
+    }
+
+    @Test
+    void theSubsystemOfAnEndedPublicationDoesNotMatchALaterOne() {
+        String host = "nqn.again";
+        SubsystemNqn volume = create("again", 512);
+        publish("again", host, false);
+        PublicationNqn ended = PublicationNqn.of(volume);
+        for (long number : List.of(3L, 5L)) {
+            PublicationNqn old = ended;
+            accepted(new Command.UnpublishVolume("again", host, 0));
+            publish("again", host, false);
+
+            assertEquals(ErrorCode.FENCED, failure(() -> attach(old, host)));
+            List<Port> ports = await(reply -> directory().discover(host, reply));
+            assertEquals(new PublicationNqn(volume, number), ports.getFirst().subsystem());
+            AttachedVolume current = attach(ports.getFirst().subsystem(), host).volume();
+            write(current);
+            detach(current);
+            ended = ports.getFirst().subsystem();
+        }
     }
 
     @Test

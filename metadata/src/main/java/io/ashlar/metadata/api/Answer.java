@@ -21,6 +21,7 @@ import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.PublishedSubsystem;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RunnerRow;
@@ -530,6 +531,15 @@ public sealed interface Answer {
     record Subsystems(List<Subsystem> subsystems) implements Answer {
         /** Copies the list. */
         public Subsystems {
+            subsystems = List.copyOf(subsystems);
+        }
+    }
+
+    /** Like {@link Subsystems}, but also with those whose NQN has a publication's number. */
+    @Internal
+    record Published(List<PublishedSubsystem> subsystems) implements Answer {
+        /** Copies the list. */
+        public Published {
             subsystems = List.copyOf(subsystems);
         }
     }

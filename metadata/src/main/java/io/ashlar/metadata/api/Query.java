@@ -256,9 +256,16 @@ public sealed interface Query {
 
     /**
      * Lists the volumes and snapshots that are published to an NVMe host. Answered with {@code
-     * Subsystems}.
+     * Subsystems}. It omits the publications that have their number in the subsystem's NQN.
      */
     record ListSubsystems(String hostNqn) implements Query {}
+
+    /**
+     * Lists everything that is published to an NVMe host. Answered with {@code Published}, or by an
+     * earlier release with {@code Subsystems}.
+     */
+    @Internal
+    record ListPublished(String hostNqn) implements Query {}
 
     /** Lists all API tokens, including expired ones. Answered with {@code Tokens}. */
     @Internal

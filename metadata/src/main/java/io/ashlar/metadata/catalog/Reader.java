@@ -61,6 +61,7 @@ public final class Reader {
                             .orElseGet(() -> notFound("no volume with id " + q.volume()));
             case Query.ListSnapshots q -> SnapshotLists.answer(tables, q);
             case Query.ListSubsystems q -> SubsystemLists.answer(tables, q);
+            case Query.ListPublished q -> SubsystemLists.answer(tables, q);
             case Query.AwaitSnapshots q -> SnapshotGroups.answer(tables, q.group());
             case Query.ListTokens() ->
                     TokenRule.answer(tables, tables.tokens().rows(), group.clockMillis());

@@ -36,6 +36,7 @@ final class AnswerCodec {
                             .addAllSnapshots(a.snapshots().stream().map(RowCodec::encode).toList());
             case Answer.MaintenanceStatus a -> p.setMaintenanceStatus(MaintenanceCodec.encode(a));
             case Answer.Subsystems a -> p.setSubsystems(NvmeCodec.encode(a));
+            case Answer.Published a -> p.setPublished(NvmeCodec.encode(a));
             case Answer.Tokens a -> p.setTokens(TokenCodec.encode(a));
             case Answer.Operations a -> p.setOperations(OperationCodec.encode(a));
             case Answer.Rewrites a -> p.setRewrites(RewriteCodec.encode(a));
@@ -108,6 +109,7 @@ final class AnswerCodec {
                                     .toList());
             case MAINTENANCE_STATUS -> MaintenanceCodec.decode(p.getMaintenanceStatus());
             case SUBSYSTEMS -> NvmeCodec.decode(p.getSubsystems());
+            case PUBLISHED -> NvmeCodec.published(p.getPublished());
             case TOKENS -> TokenCodec.decode(p.getTokens());
             case OPERATIONS -> OperationCodec.decode(p.getOperations());
             case REWRITES -> RewriteCodec.decode(p.getRewrites());

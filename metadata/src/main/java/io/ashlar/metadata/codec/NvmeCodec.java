@@ -1,6 +1,7 @@
 package io.ashlar.metadata.codec;
 
 import io.ashlar.common.config.HostPort;
+import io.ashlar.common.id.PublicationNqn;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.common.id.VolumeId;
@@ -9,9 +10,11 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.NvmePort;
+import io.ashlar.metadata.model.PublishedSubsystem;
 import io.ashlar.metadata.proto.Events;
 import io.ashlar.metadata.proto.Requests;
 import io.ashlar.metadata.proto.Rows;
+import java.util.List;
 import java.util.Optional;
 
 /** Encodes and decodes the rows, commands, events and answers that concern NVMe. */
@@ -66,15 +69,39 @@ final class NvmeCodec {
 
     static Requests.Subsystems encode(Answer.Subsystems answer) {
         Requests.Subsystems.Builder p = Requests.Subsystems.newBuilder();
-        for (Answer.Subsystem subsystem : answer.subsystems()) {
-            SubsystemNqn nqn = subsystem.nqn();
-            p.addSubsystemsBuilder()
-                    .setCluster(IdCodec.uuid(nqn.cluster().value()))
-                    .setVolume(nqn.volume().value())
-                    .setSnapshot(nqn.snapshot().map(SnapshotId::value).orElse(0L))
-                    .addAllPorts(subsystem.ports().stream().map(NvmeCodec::encode).toList());
+        for (Answer.Subsystem one : answer.subsystems()) {
+            p.addSubsystems(encode(one.nqn(), one.ports()));
         }
         return p.build();
+    }
+
+    static Requests.Subsystems encode(Answer.Published answer) {
+        Requests.Subsystems.Builder p = Requests.Subsystems.newBuilder();
+        for (PublishedSubsystem one : answer.subsystems()) {
+            p.addSubsystems(
+                    encode(one.nqn().base(), one.ports()).setPublication(one.nqn().number()));
+        }
+        return p.build();
+    }
+
+    private static Requests.Subsystems.Subsystem.Builder encode(
+            SubsystemNqn nqn, List<NvmePort> ports) {
+        return Requests.Subsystems.Subsystem.newBuilder()
+                .setCluster(IdCodec.uuid(nqn.cluster().value()))
+                .setVolume(nqn.volume().value())
+                .setSnapshot(nqn.snapshot().map(SnapshotId::value).orElse(0L))
+                .addAllPorts(ports.stream().map(NvmeCodec::encode).toList());
+    }
+
+    static Answer published(Requests.Subsystems p) {
+        return new Answer.Published(
+                p.getSubsystemsList().stream().map(NvmeCodec::publishedSubsystem).toList());
+    }
+
+    private static PublishedSubsystem publishedSubsystem(Requests.Subsystems.Subsystem p) {
+        Answer.Subsystem plain = subsystem(p);
+        return new PublishedSubsystem(
+                new PublicationNqn(plain.nqn(), p.getPublication()), plain.ports());
     }
 
     static Answer decode(Requests.Subsystems p) {

@@ -55,6 +55,7 @@ public final class QueryCodec {
                             .setGroup(q.group().value())
                             .setStage(RowCodec.encode(q.stage()));
             case Query.ListSubsystems q -> p.setListSubsystems(q.hostNqn());
+            case Query.ListPublished q -> p.setListSubsystems(q.hostNqn()).setNumbered(true);
             case Query.ListTokens() -> p.getListTokensBuilder();
             case Query.ListOperations q -> p.setListOperations(OperationCodec.encode(q));
             case Query.ListRewrites q -> p.setListRewrites(RewriteCodec.encode(q));
@@ -113,7 +114,11 @@ public final class QueryCodec {
                             new Query.AwaitSnapshots(
                                     new SnapshotId(p.getAwaitSnapshots().getGroup()),
                                     RowCodec.decode(p.getAwaitSnapshots().getStage())));
-            case LIST_SUBSYSTEMS -> new Ask.Of(new Query.ListSubsystems(p.getListSubsystems()));
+            case LIST_SUBSYSTEMS ->
+                    new Ask.Of(
+                            p.getNumbered()
+                                    ? new Query.ListPublished(p.getListSubsystems())
+                                    : new Query.ListSubsystems(p.getListSubsystems()));
             case LIST_TOKENS -> new Ask.Of(new Query.ListTokens());
             case LIST_OPERATIONS -> new Ask.Of(OperationCodec.decode(p.getListOperations()));
             case LIST_REWRITES -> new Ask.Of(RewriteCodec.decode(p.getListRewrites()));

@@ -19,6 +19,7 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.FlushedPosition;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.LossHistory;
+import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.OverrideRecord;
 import io.ashlar.metadata.model.Publications;
@@ -93,7 +94,7 @@ public final class RowCodec {
         for (Publications.Publication row : all.rows()) {
             p.addRowsBuilder()
                     .setNumber(row.number())
-                    .setNode(row.node())
+                    .setNode(NumberedSubsystems.storedNode(row))
                     .setReadOnly(row.readOnly())
                     .setShared(row.shared());
         }

@@ -28,6 +28,7 @@ import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MaintenanceWindow;
 import io.ashlar.metadata.model.MirrorMove;
+import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.OperationAttempt;
 import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.OverrideRecord;
@@ -75,6 +76,9 @@ public sealed interface Event {
 
     /** The feature level that introduced rewrites and holds. */
     int REWRITE_LEVEL = 9;
+
+    /** The feature level that introduced NVMe subsystems with a publication's number. */
+    int NUMBERED_SUBSYSTEMS_LEVEL = 9;
 
     /**
      * Returns the feature level that introduced this kind of event. A metadata peer halts on an
@@ -228,6 +232,9 @@ public sealed interface Event {
 
         @Override
         public int level() {
+            if (next.rows().stream().anyMatch(NumberedSubsystems::isNumbered)) {
+                return NUMBERED_SUBSYSTEMS_LEVEL;
+            }
             return next.hosts().isEmpty() ? 4 : NVME_LEVEL;
         }
     }

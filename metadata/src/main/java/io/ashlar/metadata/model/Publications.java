@@ -26,7 +26,18 @@ public record Publications(long changes, List<Publication> rows) {
      * @param number the id that the node's clients present when they attach; it is never reused
      * @param shared whether other nodes may use the volume at the same time
      */
-    public record Publication(long number, String node, boolean readOnly, boolean shared) {}
+    public record Publication(long number, String node, boolean readOnly, boolean shared) {
+
+        /** Returns the node's name. The stored name can have a suffix, which this omits. */
+        @Override
+        public String node() {
+            return NumberedSubsystems.withoutSuffix(node);
+        }
+
+        String storedNode() {
+            return node;
+        }
+    }
 
     /** Copies the list. */
     public Publications {

@@ -65,8 +65,11 @@ public record ServerReport(
     /** The feature level that finds a renamed volume by its former names. */
     public static final int RENAME = NVME;
 
+    /** The feature level that serves NVMe subsystems whose NQN has a publication's number. */
+    public static final int NUMBERED_SUBSYSTEMS = 6;
+
     /** The feature level of servers of this version. */
-    public static final int ABILITIES = NVME;
+    public static final int ABILITIES = NUMBERED_SUBSYSTEMS;
 
     /** An empty report, as servers of the first version send it. */
     public static final ServerReport NONE = new ServerReport("", List.of(), List.of());

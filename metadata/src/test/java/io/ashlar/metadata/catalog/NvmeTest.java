@@ -14,12 +14,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.NodeNqn;
+import io.ashlar.common.id.Nqn;
+import io.ashlar.common.id.PublicationNqn;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.codec.RowCodec;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.NvmePaths;
 import io.ashlar.metadata.model.NvmePort;
@@ -259,6 +263,71 @@ class NvmeTest {
         assertEquals(List.of(nqn(Optional.of(snapshot))), names(HOST));
         accepted(new Command.DeleteSnapshot("db", "s"));
         assertEquals(List.of(), names(HOST));
+    }
+
+    private List<String> published(String host) {
+        return ((Answer.Published) catalog.ask(new Query.ListPublished(host)))
+                .subsystems().stream().map(one -> one.nqn().toString()).toList();
+    }
+
+    private void endAPublication() {
+        accepted(publish("db", HOST));
+        accepted(new Command.UnpublishVolume("db", HOST, 0));
+    }
+
+    @Test
+    void onlyAWriterThatMayFollowAnEndedPublicationGetsANumberedSubsystem() {
+        allListen();
+        String plain = nqn(Optional.empty()).toString();
+        String node = NodeNqn.nodeId("worker").orElseThrow();
+        accepted(publish("db", OTHER));
+        endAPublication();
+
+        accepted(publish("db", HOST));
+        VolumeView repeated = view(accepted(publish("db", HOST)));
+        accepted(publish("db", node));
+        accepted(new Command.PublishVolume("db", "nqn.reader", true, true));
+
+        assertEquals(List.of(plain + ":p4"), published(HOST));
+        assertEquals(HOST, repeated.volume().publications().rows().getLast().node());
+        for (String host : List.of(OTHER, node, "nqn.reader")) {
+            assertEquals(List.of(plain), published(host));
+        }
+    }
+
+    @Test
+    void aPublicationOfAnEarlierReleaseKeepsItsNqn() {
+        allListen();
+        Publications again =
+                Publications.NONE.with(HOST, false, true).empty().with(HOST, false, true);
+        List<TableRow> rows = exported();
+        rows.replaceAll(row ->
+                row instanceof TableRow.Volume(VolumeRow volume)
+                        ? new TableRow.Volume(volume.withPublications(again))
+                        : row);
+        GroupState group = new GroupState(List.of(), "", 0, Duration.ZERO);
+
+        Answer answer = Reader.answer(imported(rows), group, new Query.ListPublished(HOST));
+
+        assertEquals(
+                PublicationNqn.of(nqn(Optional.empty())),
+                ((Answer.Published) answer).subsystems().getFirst().nqn());
+    }
+
+    @Test
+    void anEarlierReleaseNeverServesANumberedSubsystemUnderItsPlainNqn() {
+        allListen();
+        endAPublication();
+        runs(2, ServerReport.NVME);
+        refused(ErrorCode.WRONG_VERSION, "'server-2'", publish("db", HOST));
+        runs(2, ServerReport.ABILITIES);
+
+        VolumeRow row = view(accepted(publish("db", HOST))).volume();
+
+        assertEquals(List.of(), names(HOST));
+        assertFalse(Nqn.isValid(RowCodec.encode(row).getPublications().getRows(0).getNode()));
+        assertEquals(row, RowCodec.decode(RowCodec.encode(row)));
+        assertTrue(new Event.VolumePublished(db, row.publications()).level() > Event.NVME_LEVEL);
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.KnownIds;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.PublicationNqn;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.SubsystemNqn;
@@ -49,6 +50,7 @@ import io.ashlar.metadata.model.MirrorMove;
 import io.ashlar.metadata.model.MoveView;
 import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.NewsRow;
+import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.OperationAttempt;
 import io.ashlar.metadata.model.OperationRow;
@@ -56,6 +58,7 @@ import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.OverrideRecord;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.PublishedSubsystem;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.RequestKey;
@@ -423,7 +426,10 @@ final class Samples {
                 new Event.RewriteUpdated(VOLUME, UUID_1, REWRITE.progress(), 1_795_000_000_000L),
                 new Event.RewriteEnded(VOLUME, UUID_1, RewriteRow.End.UNDONE),
                 new Event.SnapshotHeld(HOLD, true),
-                new Event.HoldReleased(UUID_1));
+                new Event.HoldReleased(UUID_1),
+                new Event.VolumePublished(
+                        VOLUME,
+                        NumberedSubsystems.with(new Publications(2, List.of()), "nqn.host", true)));
     }
 
     static List<Command> commands() {
@@ -644,7 +650,8 @@ final class Samples {
                 new Ask.Of(new Query.ListRewrites(Optional.of(VOLUME), Optional.of(UUID_1))),
                 new Ask.Of(new Query.ListRewrites(Optional.empty(), Optional.empty())),
                 new Ask.Of(new Query.ListHolds(Optional.of(VOLUME))),
-                new Ask.Of(new Query.ListHolds(Optional.empty())));
+                new Ask.Of(new Query.ListHolds(Optional.empty())),
+                new Ask.Of(new Query.ListPublished("nqn.host")));
     }
 
     static List<Reply> replies() {
@@ -971,6 +978,18 @@ final class Samples {
                                                 "a backup",
                                                 true)))),
                 new Reply.Answered(
-                        new Answer.TablePart(List.of(new TableRow.Rewrite(REWRITE)), true)));
+                        new Answer.TablePart(List.of(new TableRow.Rewrite(REWRITE)), true)),
+                new Reply.Answered(
+                        new Answer.Published(
+                                List.of(
+                                        new PublishedSubsystem(
+                                                new PublicationNqn(
+                                                        new SubsystemNqn(
+                                                                CLUSTER, VOLUME, Optional.empty()),
+                                                        3),
+                                                List.of(
+                                                        new NvmePort(
+                                                                new HostPort("10.0.0.1", 4420),
+                                                                7)))))));
     }
 }

@@ -4,9 +4,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.NodeNqn;
+import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.NumberedSubsystems;
+import io.ashlar.metadata.model.NvmePaths;
 import io.ashlar.metadata.model.NvmePort;
+import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.cli.image.ImageTransfer;
@@ -94,17 +100,20 @@ final class BenchCommand implements Runnable {
     }
 
     private BenchReport overNbd(VolumeView view) {
-        List<ServerRow> servers =
-                session.ask(new Query.ListServers(), Answer.Servers.class).servers();
-        String uri = ImageTransfer.uri(view, servers);
+        String uri = ImageTransfer.uri(view, servers());
         return measureAll(uri, job -> measureWithFio(uri, job));
     }
 
     private BenchReport overNvme(VolumeView view, String host) {
-        Answer.Subsystem subsystem = subsystem(view, host);
-        String nqn = subsystem.nqn().toString();
-        List<HostPort> addresses = subsystem.ports().stream().map(NvmePort::address).toList();
-        try (Initiator initiator = new Initiator(HostOptions.of(host))) {
+        Publication publication = publication(view, host);
+        ClusterId cluster = session.ask(new Query.ShowStatus(true), Answer.Status.class).cluster();
+        SubsystemNqn base = new SubsystemNqn(cluster, view.volume().id(), Optional.empty());
+        String nqn = NumberedSubsystems.nqn(base, publication).toString();
+        String hostNqn =
+                NodeNqn.isNodeId(host) ? new NodeNqn(host, publication.number()).toString() : host;
+        List<HostPort> addresses =
+                NvmePaths.of(view, servers()).stream().map(NvmePort::address).toList();
+        try (Initiator initiator = new Initiator(HostOptions.of(hostNqn))) {
             Controller path = initiator.connectToBest(addresses, nqn);
             BlockClient client = new NvmeBlockClient(initiator.loop(), path);
             return measureAll(
@@ -113,10 +122,13 @@ final class BenchCommand implements Runnable {
         }
     }
 
-    private Answer.Subsystem subsystem(VolumeView view, String host) {
-        for (Answer.Subsystem each :
-                session.ask(new Query.ListSubsystems(host), Answer.Subsystems.class).subsystems()) {
-            if (each.nqn().volume().equals(view.volume().id()) && each.nqn().snapshot().isEmpty()) {
+    private List<ServerRow> servers() {
+        return session.ask(new Query.ListServers(), Answer.Servers.class).servers();
+    }
+
+    private Publication publication(VolumeView view, String host) {
+        for (Publication each : view.volume().publications().hosts()) {
+            if (each.node().equals(host)) {
                 return each;
             }
         }

@@ -2,8 +2,10 @@ package io.ashlar.ops.report;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.PublicationNqn;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.SubsystemNqn;
+import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.NvmePaths;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.ServerRow;
@@ -66,7 +68,7 @@ public record NvmeReport(
                                 name,
                                 row.node(),
                                 row.readOnly(),
-                                nqn.toString(),
+                                NumberedSubsystems.nqn(nqn, row).toString(),
                                 nqn.namespaceUuid().toString(),
                                 "/dev/disk/by-id/nvme-uuid." + nqn.namespaceUuid(),
                                 addresses))
@@ -92,9 +94,31 @@ public record NvmeReport(
         or connect only this disk, once for each path:
         %s
 
-        The disk appears as %s\
+        The disk appears as %s%s\
         """
-                .formatted(name, host, readOnly ? ", read-only" : "", connectAll, connect, device);
+                .formatted(
+                        name,
+                        host,
+                        readOnly ? ", read-only" : "",
+                        connectAll,
+                        connect,
+                        device,
+                        earlierConnections());
+    }
+
+    private String earlierConnections() {
+        return PublicationNqn.parse(subsystem)
+                .filter(PublicationNqn::isNumbered)
+                .map(nqn ->
+                        """
+
+
+                        This publication has its own subsystem NQN. If 'nvme list-subsys' on the host still shows
+                        %s, with or without a suffix,
+                        run 'nvme disconnect -n' for it first. Otherwise Linux ignores the new disk.\
+                        """
+                                .formatted(nqn.base()))
+                .orElse("");
     }
 
     private String options(String address) {

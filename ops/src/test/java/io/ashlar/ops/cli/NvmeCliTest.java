@@ -160,6 +160,23 @@ class NvmeCliTest implements MetadataClient {
     }
 
     @Test
+    void publishingAgainGivesAnotherSubsystemAndTheSameDevice() throws IOException {
+        JsonNode first = json("volume publish db --json --host " + HOST);
+        succeeds("volume unpublish db --host " + HOST);
+
+        String text = succeeds("volume publish db --host " + HOST);
+
+        assertContains("-q " + HOST + " -n " + DB + ":p3\n", text);
+        assertContains("nvme disconnect", text);
+        JsonNode shown = json("-o json volume show db");
+        assertEquals(HOST, shown.at("/publications/0/node").asText());
+        assertEquals(DB + ":p3", shown.at("/nvme/0/subsystem").asText());
+        assertEquals(first.path("device"), shown.at("/nvme/0/device"));
+        succeeds("volume unpublish db --host " + HOST);
+        assertEquals(List.of(), db().publications().rows());
+    }
+
+    @Test
     void anNqnIsQuotedForTheShell() {
         assertContains("-q 'nqn.a;b'\\''c'\n", succeeds("volume publish db --host nqn.a;b'c"));
     }

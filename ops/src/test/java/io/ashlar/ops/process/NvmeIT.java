@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
@@ -384,6 +385,29 @@ class NvmeIT {
         }
     }
 
+    @Test
+    void aHostThatIsPublishedAgainCannotReconnectItsOldPaths() {
+        String old = create("again");
+        submit(new Command.UnpublishVolume("again", "", 0));
+        JsonNode published = publish("again", "--host", nqn("again"));
+        String subsystem = published.get("subsystem").asText();
+        HostPort address = cluster.nvme("server-1");
+
+        try (Initiator initiator = new Initiator(options("again"))) {
+            assertEquals(
+                    INVALID_HOST,
+                    assertThrows(CommandException.class, () -> initiator.connect(address, old))
+                            .status());
+            assertTrue(
+                    initiator.discover(address).contains(new DiscoveryEntry(subsystem, address)));
+            Controller path = initiator.connect(address, subsystem);
+            assertEquals(SUCCESS, path.write(0, block(1), false).join());
+            assertEquals(
+                    SubsystemNqn.parse(old).orElseThrow().namespaceUuid(), path.namespace().uuid());
+            assertEquals(published.get("uuid").asText(), path.namespace().uuid().toString());
+        }
+    }
+
     private void assertNoAccess(String host, String subsystem) {
         try (Initiator initiator = new Initiator(options(host))) {
             for (String server : SERVERS) {
@@ -421,6 +445,8 @@ class NvmeIT {
     @Test
     void benchMeasuresAPublishedVolume() {
         create("measured");
+        submit(new Command.UnpublishVolume("measured", "", 0));
+        submit(new Command.PublishVolume("measured", nqn("measured"), false, false));
         JsonNode report =
                 LocalCluster.json(
                         cluster.ashlar(

@@ -1,6 +1,6 @@
 package io.ashlar.dataplane.nvme.protocol;
 
-import io.ashlar.common.id.SubsystemNqn;
+import io.ashlar.common.id.PublicationNqn;
 import io.netty.util.NetUtil;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -14,7 +14,7 @@ public final class DiscoveryLog {
     public static final int PAGE = 0x70;
 
     /** One path to a subsystem. {@code portId} identifies the server. */
-    public record Entry(SubsystemNqn subsystem, InetSocketAddress address, int portId) {}
+    public record Entry(PublicationNqn subsystem, InetSocketAddress address, int portId) {}
 
     private static final int ENTRY_BYTES = 1024;
     private static final int TCP = 3;

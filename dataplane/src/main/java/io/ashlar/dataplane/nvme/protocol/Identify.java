@@ -2,7 +2,7 @@ package io.ashlar.dataplane.nvme.protocol;
 
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.id.Nqn;
-import io.ashlar.common.id.SubsystemNqn;
+import io.ashlar.common.id.PublicationNqn;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -79,7 +79,7 @@ public final class Identify {
                 .text(768, nqn);
     }
 
-    private static byte[] ioController(SubsystemNqn subsystem, int id) {
+    private static byte[] ioController(PublicationNqn subsystem, int id) {
         String serial = subsystem.namespaceUuid().toString().replace("-", "");
         long events =
                 AsyncEvents.Event.NAMESPACE_CHANGED.mask() | AsyncEvents.Event.ANA_CHANGED.mask();

@@ -1,6 +1,6 @@
 package io.ashlar.dataplane.nvme.protocol;
 
-import io.ashlar.common.id.SubsystemNqn;
+import io.ashlar.common.id.PublicationNqn;
 
 /**
  * What a host is told about the only namespace of a subsystem.
@@ -8,4 +8,4 @@ import io.ashlar.common.id.SubsystemNqn;
  * @param blockBytes the logical block size, 512 or 4096
  */
 public record NamespaceInfo(
-        SubsystemNqn subsystem, long sizeBytes, int blockBytes, boolean readOnly) {}
+        PublicationNqn subsystem, long sizeBytes, int blockBytes, boolean readOnly) {}

@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.PublicationNqn;
 import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.fuzz.Coverage;
@@ -38,8 +39,11 @@ public final class PduFuzz implements FuzzTarget {
 
     private static final NamespaceInfo NAMESPACE =
             new NamespaceInfo(
-                    new SubsystemNqn(
-                            new ClusterId(new UUID(1, 2)), new VolumeId(1), Optional.empty()),
+                    PublicationNqn.of(
+                            new SubsystemNqn(
+                                    new ClusterId(new UUID(1, 2)),
+                                    new VolumeId(1),
+                                    Optional.empty())),
                     1 << 20,
                     512,
                     false);

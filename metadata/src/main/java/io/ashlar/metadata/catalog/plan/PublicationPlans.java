@@ -12,6 +12,7 @@ import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.ServerReport;
@@ -85,6 +86,14 @@ final class PublicationPlans {
         } else {
             SnapshotPlans.checkServers(
                     tables, leader.reports(), ServerReport.PUBLICATIONS, "publications");
+        }
+        if (NumberedSubsystems.isNeeded(now, c.node(), readOnly)) {
+            SnapshotPlans.checkServers(
+                    tables,
+                    leader.reports(),
+                    ServerReport.NUMBERED_SUBSYSTEMS,
+                    "a fence against the NVMe writes of ended publications");
+            return target.changedTo(NumberedSubsystems.with(now, c.node(), shared));
         }
         return target.changedTo(now.with(c.node(), readOnly, shared));
     }

@@ -1,14 +1,17 @@
 package io.ashlar.metadata.catalog.query;
 
 import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.PublicationNqn;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SubsystemNqn;
-import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.HostSubsystem;
+import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.NvmePaths;
+import io.ashlar.metadata.model.PublishedSubsystem;
 import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,30 +22,51 @@ public final class SubsystemLists {
 
     private SubsystemLists() {}
 
+    /** Omits the numbered subsystems, whose NQNs this answer cannot express. */
     public static Answer answer(TablesView tables, Query.ListSubsystems q) {
+        return new Answer.Subsystems(
+                list(tables, q.hostNqn()).stream()
+                        .filter(one -> !one.nqn().isNumbered())
+                        .map(one -> new Answer.Subsystem(one.nqn().base(), one.ports()))
+                        .toList());
+    }
+
+    public static Answer answer(TablesView tables, Query.ListPublished q) {
+        return new Answer.Published(list(tables, q.hostNqn()));
+    }
+
+    private static List<PublishedSubsystem> list(TablesView tables, String host) {
         List<HostSubsystem> keys = new ArrayList<>();
         tables.published()
                 .scan(
-                        HostSubsystem.first(q.hostNqn()),
-                        HostSubsystem.last(q.hostNqn()),
+                        HostSubsystem.first(host),
+                        HostSubsystem.last(host),
                         (key, _) -> keys.add(key));
         if (keys.isEmpty()) {
-            return new Answer.Subsystems(List.of());
+            return List.of();
         }
         ClusterId cluster = tables.cluster().id().orElseThrow();
         List<ServerRow> servers = tables.servers().rows();
-        List<Answer.Subsystem> subsystems = new ArrayList<>();
+        List<PublishedSubsystem> subsystems = new ArrayList<>();
         for (HostSubsystem key : keys) {
+            VolumeRow volume = tables.volumes().get(key.volume()).orElseThrow();
             subsystems.add(
-                    new Answer.Subsystem(
-                            new SubsystemNqn(cluster, key.volume(), key.snapshot()),
-                            NvmePaths.of(key.volume(), placed(tables, key.volume()), servers)));
+                    new PublishedSubsystem(
+                            nqn(cluster, volume, key),
+                            NvmePaths.of(key.volume(), placed(tables, volume), servers)));
         }
-        return new Answer.Subsystems(subsystems);
+        return subsystems;
     }
 
-    private static Stream<ServerId> placed(TablesView tables, VolumeId volume) {
-        return tables.volumes().get(volume).orElseThrow().extents().stream()
+    private static PublicationNqn nqn(ClusterId cluster, VolumeRow volume, HostSubsystem key) {
+        SubsystemNqn base = new SubsystemNqn(cluster, key.volume(), key.snapshot());
+        return key.snapshot().isPresent()
+                ? PublicationNqn.of(base)
+                : NumberedSubsystems.nqn(base, volume.publications().of(key.host()).orElseThrow());
+    }
+
+    private static Stream<ServerId> placed(TablesView tables, VolumeRow volume) {
+        return volume.extents().stream()
                 .flatMap(extent -> tables.extents().get(extent).orElseThrow().mirrors().stream())
                 .map(mirror -> tables.locations().get(mirror).orElseThrow().server());
     }

@@ -53,6 +53,7 @@ final class ListQueries implements AutoCloseable {
                 || query instanceof Query.ListJobs
                 || (query instanceof Query.ListOperations list && list.id().isEmpty())
                 || query instanceof Query.ListSubsystems
+                || query instanceof Query.ListPublished
                 || query instanceof Query.ShowBalance
                 || query instanceof Query.ListMirrors
                 || query instanceof Query.ReadNews

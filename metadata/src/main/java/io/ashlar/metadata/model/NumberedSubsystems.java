@@ -1,0 +1,57 @@
+package io.ashlar.metadata.model;
+
+import io.ashlar.common.api.Internal;
+import io.ashlar.common.id.NodeNqn;
+import io.ashlar.common.id.PublicationNqn;
+import io.ashlar.common.id.SubsystemNqn;
+import io.ashlar.metadata.model.Publications.Publication;
+
+/**
+ * Decides and records which publications have their number in the subsystem's NQN ({@link
+ * PublicationNqn}).
+ *
+ * <p>The record is a suffix of the stored node name, which no host can have in its NQN. A server of
+ * an earlier release would ignore a separate field, and admit the host under the NQN of an ended
+ * publication. With the suffix, it finds no publication for the host.
+ */
+@Internal
+public final class NumberedSubsystems {
+
+    private static final String SUFFIX = " (numbered subsystem)";
+
+    private NumberedSubsystems() {}
+
+    /**
+     * Returns whether a new publication could otherwise admit the writes of an ended one. The list
+     * does not record which nodes had those. A Kubernetes node has the number in its own NQN.
+     */
+    public static boolean isNeeded(Publications before, String node, boolean readOnly) {
+        boolean anyEnded = before.changes() > before.rows().size();
+        return anyEnded && !readOnly && Publications.isHost(node) && !NodeNqn.isNodeId(node);
+    }
+
+    /** Returns a copy with a new writable publication that has a numbered subsystem. */
+    public static Publications with(Publications before, String host, boolean shared) {
+        return before.with(host + SUFFIX, false, shared);
+    }
+
+    public static boolean isNumbered(Publication row) {
+        return !row.storedNode().equals(row.node());
+    }
+
+    /** Returns the NQN under which a publication's host uses a volume or snapshot. */
+    public static PublicationNqn nqn(SubsystemNqn base, Publication row) {
+        return new PublicationNqn(base, isNumbered(row) ? row.number() : 0);
+    }
+
+    /** Returns the node name to store, and to construct an equal publication with. */
+    public static String storedNode(Publication row) {
+        return row.storedNode();
+    }
+
+    static String withoutSuffix(String storedNode) {
+        return Publications.isHost(storedNode) && storedNode.endsWith(SUFFIX)
+                ? storedNode.substring(0, storedNode.length() - SUFFIX.length())
+                : storedNode;
+    }
+}
