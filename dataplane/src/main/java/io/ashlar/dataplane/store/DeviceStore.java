@@ -32,6 +32,14 @@ public interface DeviceStore extends AutoCloseable {
      */
     long roomBytes();
 
+    /**
+     * Returns the free space for one mirror, which excludes what is reserved for others.
+     * Thread-safe.
+     */
+    default long roomBytes(MirrorId mirror) {
+        return roomBytes();
+    }
+
     /** Returns the mirrors as recovery found them when the device was opened. */
     List<StoredMirror> recovered();
 

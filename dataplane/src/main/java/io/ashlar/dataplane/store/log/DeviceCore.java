@@ -40,6 +40,7 @@ import io.ashlar.dataplane.store.log.write.Checkpoint;
 import io.ashlar.dataplane.store.log.write.Durability;
 import io.ashlar.dataplane.store.log.write.LogTail;
 import io.ashlar.dataplane.store.log.write.PendingRecord;
+import io.ashlar.dataplane.store.log.write.SpaceAdmission;
 import io.ashlar.dataplane.store.log.write.SpacePolicy;
 import io.ashlar.dataplane.store.log.write.SpaceReservation;
 import io.ashlar.metadata.model.ServerLoad;
@@ -79,6 +80,7 @@ final class DeviceCore {
     private final Device device;
     private final LogTail tail;
     private final SpacePolicy space;
+    private final SpaceAdmission admission;
     private final SpaceReservation reservation;
     private final Durability durability;
     private final Checkpoint checkpoint;
@@ -96,7 +98,6 @@ final class DeviceCore {
     private volatile Optional<StoreAnswer.Failed> failure = Optional.empty();
     private boolean failureRecorded;
     private final AtomicLong logBytes = new AtomicLong();
-    private volatile long availableBytes;
 
     DeviceCore(
             Recovery.Opened opened,
@@ -116,6 +117,7 @@ final class DeviceCore {
             tail.resumeAt(opened.resumeAt());
         }
         this.space = new SpacePolicy(device.segments, tail, device.cache);
+        this.admission = new SpaceAdmission(device, space);
         this.reservation =
                 new SpaceReservation(device.log, device.segments, space::segmentsToPreallocate);
         this.durability = new Durability(device, tail, ioTasks, options.dirtyBytes());
@@ -138,7 +140,7 @@ final class DeviceCore {
         this.mapMisses = new MapMissQueue(device, ioTasks, this::process);
         this.recovered = device.mirrors.values().stream().map(MirrorState::stored).toList();
         space.keepHeadroom(device.log);
-        this.availableBytes = space.availableBytes();
+        admission.publish();
         device.mirrors.values().forEach(device.pendingByMirror::added);
     }
 
@@ -193,7 +195,7 @@ final class DeviceCore {
         return new DeviceUse(
                 device.superblock.capacity(),
                 device.segments.liveBytes(),
-                availableBytes,
+                admission.availableBytes(),
                 logBytes(),
                 housekeeping.cleanedBytes(),
                 durability.syncs());
@@ -219,7 +221,12 @@ final class DeviceCore {
 
     /** Returns the free space as of the last flush (see {@code DeviceStore}). Thread-safe. */
     long availableBytes() {
-        return availableBytes;
+        return admission.availableBytes();
+    }
+
+    /** Returns the rules for who may use the free space. */
+    SpaceAdmission admission() {
+        return admission;
     }
 
     /** Returns the error if the device has failed. Thread-safe. */
@@ -454,6 +461,7 @@ final class DeviceCore {
     private void drop(MirrorState mirror, Consumer<StoreAnswer> reply) throws IOException {
         device.mirrors.remove(mirror.row.id());
         device.pendingByMirror.removed(mirror.row.id());
+        admission.dropped(mirror.row.id());
         expectReads(mirror.row.id(), true); // reset the hint to its default
         mirror.tail.restart(1);
         durability.tableChanged();
@@ -521,11 +529,11 @@ final class DeviceCore {
             throws IOException {
         reservation.extendUnlessScarce();
         long bytes = padded(pendingRecord);
-        boolean admitted = space.admits(pendingRecord.record().type(), liveBytesAdded);
+        RecordType type = pendingRecord.record().type();
+        boolean admitted = admission.admits(mirror, type, liveBytesAdded);
         // The space of dropped mirrors and deleted snapshots counts as used until it is reclaimed,
         // so wait for that before reporting a full device.
-        boolean reclaiming =
-                housekeeping.reclaiming() && pendingRecord.record().type() == RecordType.WRITE;
+        boolean reclaiming = housekeeping.reclaiming() && type == RecordType.WRITE;
         boolean mustWait = admitted ? device.cache.full() : reclaiming;
         if (bytes > tail.maxRecordBytes()) {
             refuse(
@@ -535,29 +543,31 @@ final class DeviceCore {
         } else if (mustWait) {
             parked.add(new QueuedRequest(mirror.row.id(), request, reply));
         } else if (!admitted) {
-            refuseAsFull(reply);
-        } else if (space.fits(pendingRecord.record().type(), bytes)) {
+            refuseAsFull(mirror, type, reply);
+        } else if (space.fits(type, bytes)) {
             if (pendingRecord.needsSnapshotFormat() && device.version < DeviceTable.SNAPSHOTS) {
                 durability.expectSnapshots();
                 parked.add(new QueuedRequest(mirror.row.id(), request, reply));
                 return;
             }
+            admission.appending(mirror, type, liveBytesAdded);
+            long liveBefore = device.segments.liveBytes();
             appender.append(mirror, pendingRecord.record(), pendingRecord.payload());
+            admission.appended(mirror, type, device.segments.liveBytes() - liveBefore);
             housekeeping.appended(bytes);
             tail.bypass().recordAppend(mirror.row.id(), pendingRecord.payload().length);
             shrinker.written(pendingRecord.payload().length);
             appended.add(reply);
-        } else if ((reclaiming || space.couldFit(pendingRecord.record().type(), bytes))
-                && housekeeping.mayGain()) {
+        } else if ((reclaiming || space.couldFit(type, bytes)) && housekeeping.mayGain()) {
             parked.add(new QueuedRequest(mirror.row.id(), request, reply));
         } else {
             space.markStuck();
-            refuseAsFull(reply);
+            refuseAsFull(mirror, type, reply);
         }
     }
 
-    private void refuseAsFull(Consumer<StoreAnswer> reply) {
-        availableBytes = space.availableBytes();
+    private void refuseAsFull(MirrorState mirror, RecordType type, Consumer<StoreAnswer> reply) {
+        admission.refused(mirror, type);
         refuse(reply, ErrorCode.NO_SPACE, "device " + device.superblock.device() + " is full");
     }
 
@@ -639,7 +649,7 @@ final class DeviceCore {
             written += tail.takeWritten();
             logBytes.addAndGet(written);
             device.cache.trim();
-            availableBytes = space.availableBytes();
+            admission.publish();
             durability.start(written);
         } catch (IOException | UncheckedIOException e) {
             fail(e);
@@ -648,7 +658,7 @@ final class DeviceCore {
 
     private void answerAppended() throws IOException {
         tail.flush();
-        availableBytes = space.availableBytes(); // update before the replies
+        admission.publish(); // update before the replies
         appended.forEach(reply -> reply.accept(DONE));
         appended.clear();
     }

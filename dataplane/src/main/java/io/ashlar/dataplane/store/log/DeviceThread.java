@@ -12,6 +12,7 @@ import io.ashlar.dataplane.store.log.state.PendingByMirror;
 import io.ashlar.dataplane.store.log.task.Inbox;
 import io.ashlar.dataplane.store.log.task.IoTask;
 import io.ashlar.dataplane.store.log.task.IoTaskRunner;
+import io.ashlar.metadata.model.MirrorReservation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -171,6 +172,14 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
         synchronized (gate) {
             if (accepting) {
                 tasks.add(() -> reply.accept(core.mirrorSizes()));
+            }
+        }
+    }
+
+    void reserve(List<MirrorReservation> reservations) {
+        synchronized (gate) {
+            if (accepting) {
+                tasks.add(() -> core.admission().reserve(reservations));
             }
         }
     }

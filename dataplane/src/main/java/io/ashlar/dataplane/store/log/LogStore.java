@@ -13,7 +13,9 @@ import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.dataplane.store.file.DeviceFiles;
 import io.ashlar.dataplane.store.file.DirectoryFiles;
+import io.ashlar.metadata.model.MirrorReservation;
 import io.ashlar.metadata.model.ServerLoad;
+import io.ashlar.metadata.model.SpaceDemand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -84,6 +86,21 @@ public final class LogStore implements DeviceStore {
     @Override
     public long roomBytes() {
         return thread.core().availableBytes();
+    }
+
+    @Override
+    public long roomBytes(MirrorId mirror) {
+        return thread.core().admission().roomBytes(mirror);
+    }
+
+    /** Replaces the reservations of rewrites on this device, in the background. Thread-safe. */
+    public void reserve(List<MirrorReservation> reservations) {
+        thread.reserve(reservations);
+    }
+
+    /** Returns the mirrors whose resync waits for space. Thread-safe. */
+    public List<SpaceDemand.RefusedCopy> refusedCopies() {
+        return thread.core().admission().refusedCopies();
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.ashlar.dataplane.store.log.read.FastPathReads;
 import io.ashlar.dataplane.store.log.state.Device;
 import io.ashlar.dataplane.store.log.task.IoTask;
 import io.ashlar.dataplane.store.log.task.IoTaskRunner;
+import io.ashlar.dataplane.store.log.write.SpaceAdmission;
 import java.io.IOException;
 import java.lang.ref.Cleaner;
 import java.util.ArrayDeque;
@@ -89,6 +90,10 @@ final class BenchDevice implements IoTaskRunner {
     /** Returns the reported free space. */
     long roomBytes() {
         return core.availableBytes();
+    }
+
+    SpaceAdmission admission() {
+        return core.admission();
     }
 
     /** Returns the bytes that the cleaner has moved. */

@@ -237,7 +237,16 @@ public final class SpacePolicy {
 
     /** Returns the reported free space in bytes of block data, excluding the margin. */
     public long availableBytes() {
-        return stuck() || !hasHeadroom ? 0 : Math.max(0, admittedBytes() - margin);
+        return Math.max(0, withMarginBytes() - margin);
+    }
+
+    /** Like {@link #availableBytes}, but including what is left of the margin. */
+    long withMarginBytes() {
+        return stuck() || !hasHeadroom ? 0 : Math.max(0, admittedBytes());
+    }
+
+    long marginBytes() {
+        return margin;
     }
 
     /** Returns the number of map pages for old versions that can be reserved outside the margin. */
