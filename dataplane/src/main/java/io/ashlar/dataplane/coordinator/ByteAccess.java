@@ -231,6 +231,15 @@ public final class ByteAccess {
         return volume.freeBytes();
     }
 
+    /** Like {@link #freeBytes()}, for the mirrors of one extent. */
+    long freeBytes(int extent) {
+        return volume.freeBytes(extent);
+    }
+
+    Layout layout() {
+        return volume.layout();
+    }
+
     private void write(long first, BitSet which, Payload blocks, Reply<Done> reply) {
         Map<Integer, Integer> runs = new LinkedHashMap<>();
         int from = which.nextSetBit(0);

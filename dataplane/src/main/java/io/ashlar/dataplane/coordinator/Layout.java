@@ -31,6 +31,11 @@ final class Layout {
         return Math.min(extentBlocks, Blocks.covering(sizeBytes) - index * extentBlocks);
     }
 
+    /** The index of the extent that contains a block of the volume. */
+    int indexOf(long block) {
+        return (int) (block / extentBlocks);
+    }
+
     /** The first block of extent {@code index}, in the volume. */
     long firstOf(int index) {
         return index * extentBlocks;

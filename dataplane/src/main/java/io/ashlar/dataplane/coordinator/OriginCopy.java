@@ -2,8 +2,10 @@ package io.ashlar.dataplane.coordinator;
 
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.dataplane.coordinator.FlattenPermit.Verdict;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.Reply;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -11,8 +13,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Flattens a clone by copying the blocks that it inherits from its origin snapshot into its own
- * mirrors. A first pass counts the blocks, to check that the devices have enough free space. A
- * second pass copies them. Runs on the volume's loop.
+ * mirrors. A first pass counts the blocks, to ask for their space. A second pass copies them while
+ * the space is granted. Runs on the volume's loop.
  */
 public final class OriginCopy {
 
@@ -27,23 +29,29 @@ public final class OriginCopy {
     /** The delay after a failed request. */
     private static final long RETRY_DELAY = SECOND;
 
-    /** The delay before free space is checked again, or completion is reported again. */
+    /** The interval at which the request for space is updated, and its verdict is read. */
+    private static final long ASK_INTERVAL = SECOND / 10;
+
+    /** The delay before completion is reported again. */
     private static final long RECHECK_DELAY = 5 * SECOND;
 
     /**
      * The delay before the copy starts again after it has skipped unreadable blocks, which may be
-     * repaired meanwhile.
+     * repaired meanwhile. A copy that waits for space counts again as often, because blocks that
+     * clients overwrite need no copy.
      */
     private static final long RESTART_DELAY = 60 * SECOND;
 
     /**
-     * Free space must be this multiple of the bytes left to copy, to leave some for other volumes.
+     * If no leader grants space, free space must be this multiple of the bytes left to copy, to
+     * leave some for other volumes.
      */
     private static final int FREE_SPACE_FACTOR = 2;
 
     private final ByteAccess volume;
     private final long blocks;
     private final CopyBudget budget;
+    private final FlattenPermit permit;
     private final LongSupplier clock;
     private final Runnable copied;
 
@@ -65,8 +73,21 @@ public final class OriginCopy {
      */
     private OptionalLong unreadablePage = OptionalLong.empty();
 
-    /** Blocks that were counted and are not copied yet. */
+    /** When the counting pass ended. */
+    private long countedAt;
+
+    /** The blocks of each extent that were counted and are not copied yet. */
+    private final long[] leftIn;
+
+    /** The sum of {@link #leftIn}. */
     private long left;
+
+    private Verdict verdict = new Verdict.Waiting();
+
+    /** The request for space is not updated before this time. */
+    private long asksAt;
+
+    private boolean stopped;
 
     /** The first block that this pass has not processed. */
     private long next;
@@ -93,12 +114,32 @@ public final class OriginCopy {
             CopyBudget budget,
             LongSupplier clock,
             Runnable copied) {
+        this(volume, sizeBytes, budget, FlattenPermit.UNMANAGED, clock, copied);
+    }
+
+    /** Creates a copy that asks for its space through a permit. */
+    public OriginCopy(
+            ByteAccess volume,
+            long sizeBytes,
+            CopyBudget budget,
+            FlattenPermit permit,
+            LongSupplier clock,
+            Runnable copied) {
         this.volume = volume;
         this.blocks = Blocks.covering(sizeBytes);
         this.budget = budget;
         this.clock = clock;
         this.copied = copied;
+        this.permit = permit;
+        this.leftIn = new long[volume.layout().indexOf(blocks - 1) + 1];
         this.pausesUntil = clock.getAsLong();
+        this.asksAt = pausesUntil;
+    }
+
+    /** Ends the copy, and gives up its space. */
+    public void stop() {
+        stopped = true;
+        permit.release();
     }
 
     /** Continues as far as the copy budget and free space allow. */
@@ -108,7 +149,7 @@ public final class OriginCopy {
         }
         running = true;
         try {
-            while (!inFlight && clock.getAsLong() - pausesUntil >= 0 && proceed()) {}
+            while (!stopped && !inFlight && clock.getAsLong() - pausesUntil >= 0 && proceed()) {}
         } finally {
             running = false;
         }
@@ -137,14 +178,15 @@ public final class OriginCopy {
             survey();
         } else if (!counted) {
             counted = true;
+            countedAt = clock.getAsLong();
             unreadablePage = OptionalLong.empty();
             begin();
         } else if (unreadablePage.isPresent()) {
-            counted = false;
-            left = 0;
-            begin();
+            permit.release();
+            countAgain();
             pause(RESTART_DELAY);
         } else {
+            permit.release();
             inFlight = true;
             volume.flushInternal(
                     new Next<>(_ -> {
@@ -153,6 +195,13 @@ public final class OriginCopy {
                     }));
         }
         return true;
+    }
+
+    private void countAgain() {
+        counted = false;
+        left = 0;
+        Arrays.fill(leftIn, 0);
+        begin();
     }
 
     private void begin() {
@@ -173,7 +222,7 @@ public final class OriginCopy {
                         foundFrom = next;
                         foundTo = next + count;
                     } else {
-                        left += data.cardinality();
+                        count(next, data, 1);
                         next += count;
                     }
                 }));
@@ -183,8 +232,11 @@ public final class OriginCopy {
         long end = Math.min(foundTo, (next / Blocks.PER_PAGE + 1) * Blocks.PER_PAGE);
         BitSet data = found.get((int) (next - foundFrom), (int) (end - foundFrom));
         int count = data.cardinality();
-        if (volume.freeBytes() / FREE_SPACE_FACTOR < left << Blocks.SHIFT) {
-            pause(RECHECK_DELAY);
+        if (!hasSpace(count)) {
+            if (clock.getAsLong() - countedAt > RESTART_DELAY) {
+                countAgain();
+            }
+            pause(ASK_INTERVAL);
             return true;
         }
         if (!budget.take((long) count << Blocks.SHIFT, clock.getAsLong())) {
@@ -196,10 +248,41 @@ public final class OriginCopy {
                 (int) (end - next),
                 data,
                 new Next<Done>(_ -> {
+                    count(next, data, -1);
                     next = end;
-                    left -= count;
                 }));
         return true;
+    }
+
+    /** Adds or subtracts a set of blocks, which is relative to {@code first}. */
+    private void count(long first, BitSet data, int sign) {
+        for (Layout.Piece piece : volume.layout().split(first, data.length(), SCAN_BLOCKS)) {
+            int at = (int) piece.at();
+            int change = sign * data.get(at, at + piece.range().count()).cardinality();
+            leftIn[piece.extent()] += change;
+            left += change;
+        }
+    }
+
+    /** Whether this many blocks may be written at {@link #next}. */
+    private boolean hasSpace(int count) {
+        long now = clock.getAsLong();
+        if (now - asksAt >= 0) {
+            asksAt = now + ASK_INTERVAL;
+            verdict =
+                    permit.ask(
+                            Arrays.stream(leftIn)
+                                    .mapToObj(n -> Math.max(0, n) << Blocks.SHIFT)
+                                    .toList());
+        }
+        // Read while waiting too, because the mirrors of an unused extent stop reporting it.
+        long free = volume.freeBytes(volume.layout().indexOf(next));
+        return switch (verdict) {
+            case Verdict.Granted(long headroom) -> free - headroom >= (long) count << Blocks.SHIFT;
+            case Verdict.Waiting() -> false;
+            case Verdict.Unmanaged() ->
+                    volume.freeBytes() / FREE_SPACE_FACTOR >= left << Blocks.SHIFT;
+        };
     }
 
     private void pause(long nanos) {

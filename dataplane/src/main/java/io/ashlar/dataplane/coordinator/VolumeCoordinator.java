@@ -268,6 +268,14 @@ public final class VolumeCoordinator {
         return extents.stream().mapToLong(ExtentCoordinator::freeBytes).min().orElse(0);
     }
 
+    long freeBytes(int extent) {
+        return extents.get(extent).freeBytes();
+    }
+
+    Layout layout() {
+        return layout;
+    }
+
     /** Ends inheritance: all inherited blocks have been copied, and the origin may be deleted. */
     public void standsAlone() {
         extents.forEach(ExtentCoordinator::standsAlone);

@@ -66,6 +66,9 @@ final class CloneParent implements AutoCloseable {
     @Override
     public void close() {
         over = true;
+        if (copy != null) {
+            copy.stop();
+        }
         origin.close();
     }
 }

@@ -27,6 +27,7 @@ public final class CopyShare {
     private final AtomicLong share = new AtomicLong();
     private final AtomicInteger copying = new AtomicInteger();
     private final AtomicInteger resyncs = new AtomicInteger();
+    private final FlattenRequests flattens = new FlattenRequests();
 
     /** The most recent offers, oldest first. */
     private final ArrayDeque<Long> offers = new ArrayDeque<>();
@@ -40,6 +41,11 @@ public final class CopyShare {
      */
     public CopyShare(long perVolume) {
         this.perVolume = perVolume;
+    }
+
+    /** Returns the requests for space of this server's flattens. */
+    public FlattenRequests flattens() {
+        return flattens;
     }
 
     /** Sets this server's share in bytes per second; 0 for no limit. */

@@ -429,7 +429,12 @@ public final class ServedEpoch {
 
     private OriginCopy copyOfOrigin() {
         return new OriginCopy(
-                bytes, row.sizeBytes(), copies.budget(), context::now, this::originCopied);
+                bytes,
+                row.sizeBytes(),
+                copies.budget(),
+                context.local().copies().flattens().permit(volume()),
+                context::now,
+                this::originCopied);
     }
 
     /** Reports that all inherited data is on the clone's own mirrors, which releases the origin. */

@@ -128,13 +128,60 @@ final class InheritanceTest implements BlockSource {
         assertEquals(OptionalLong.empty(), copy.unreadablePage());
     }
 
-    /** Runs a copy for some seconds, while the mirrors report every block as unwritten. */
-    private void run(OriginCopy copy, int seconds) {
+    /** A permit whose verdict the test sets. */
+    private static final class Permit implements FlattenPermit {
+        Verdict verdict = new Verdict.Waiting();
+        List<Long> asked = List.of();
+
+        @Override
+        public Verdict ask(List<Long> bytesByExtent) {
+            asked = bytesByExtent;
+            return verdict;
+        }
+
+        @Override
+        public void release() {
+            asked = List.of();
+        }
+    }
+
+    @Test
+    void aFlattenWritesOnlyWithAGrantAndAboveTheHeadroom() {
+        fixture.pass(25);
+        lists(A, blocks());
+        lists(B, blocks());
+        Permit permit = new Permit();
+        CopyBudget budget = new CopyBudget(1 << 30, fixture.now());
+        OriginCopy copy =
+                new OriginCopy(
+                        fixture.bytes(), Blocks.SIZE, budget, permit, fixture::now, () -> {});
+
+        assertEquals(0, run(copy, 5));
+        assertEquals(List.of((long) Blocks.SIZE), permit.asked);
+
+        fixture.room(B, 1 << 20);
+        fixture.pass(1000);
+        permit.verdict = new FlattenPermit.Verdict.Granted(1 << 20);
+        assertEquals(0, run(copy, 5));
+
+        fixture.room(B, 2 << 20);
+        assertEquals(2, run(copy, 5));
+        copy.stop();
+        assertEquals(List.of(), permit.asked);
+    }
+
+    /**
+     * Runs a copy for some seconds, while the mirrors report every block as unwritten. Returns the
+     * number of writes that they received.
+     */
+    private int run(OriginCopy copy, int seconds) {
+        int writes = 0;
         for (int i = 0; i < seconds; i++) {
             copy.tick();
             fixture.pass(1000);
             for (MirrorId mirror : List.of(A, B)) {
                 for (MirrorRequest request : fixture.taken(mirror)) {
+                    writes += request instanceof MirrorRequest.Write ? 1 : 0;
                     if (request instanceof MirrorRequest.Survey survey) {
                         fixture.reply(
                                 mirror,
@@ -144,6 +191,7 @@ final class InheritanceTest implements BlockSource {
                 }
             }
         }
+        return writes;
     }
 
     @Test

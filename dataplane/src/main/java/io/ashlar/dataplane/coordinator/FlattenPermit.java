@@ -1,0 +1,44 @@
+package io.ashlar.dataplane.coordinator;
+
+import io.ashlar.common.api.Internal;
+import java.util.List;
+
+/** Asks the metadata leader for the space of one flatten. Used on the volume's loop. */
+@Internal
+public interface FlattenPermit {
+
+    /** The state of a request. */
+    @Internal
+    sealed interface Verdict {
+
+        /** The flatten may copy while its devices keep this much free space. */
+        @Internal
+        record Granted(long headroomBytes) implements Verdict {}
+
+        /** The space is not granted, or not yet. */
+        @Internal
+        record Waiting() implements Verdict {}
+
+        /** No leader grants space, so the flatten must judge the free space by itself. */
+        @Internal
+        record Unmanaged() implements Verdict {}
+    }
+
+    /** The permit of a flatten that has no leader to ask. */
+    FlattenPermit UNMANAGED =
+            new FlattenPermit() {
+                @Override
+                public Verdict ask(List<Long> bytesByExtent) {
+                    return new Verdict.Unmanaged();
+                }
+
+                @Override
+                public void release() {}
+            };
+
+    /** States what is left to copy into each extent, and returns the latest verdict at once. */
+    Verdict ask(List<Long> bytesByExtent);
+
+    /** Withdraws the request, if there is one. */
+    void release();
+}
