@@ -14,6 +14,9 @@ public interface Progress {
      */
     void show(double fraction, long bytes);
 
+    /** Reports why the copy does not advance. It is called once for each wait. */
+    default void waits(String reason) {}
+
     /** Reports that the copy has ended, successfully or not. */
     void end();
 }

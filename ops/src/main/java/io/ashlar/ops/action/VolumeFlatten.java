@@ -6,6 +6,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumeView;
 import java.time.Duration;
@@ -39,6 +40,7 @@ public final class VolumeFlatten {
         Polling polling = new Polling();
         VolumeView view = start();
         long total = 0;
+        boolean waited = false;
         try {
             while (view.volume().origin().isPresent()) {
                 Answer.Servers servers =
@@ -46,11 +48,16 @@ public final class VolumeFlatten {
                 new BlockedCopies(metadata, servers).checkVolume(view);
                 long left = leftBytes(servers);
                 total = Math.max(total, left);
-                if (left > 0) {
+                Optional<String> noSpace = spaceWait(servers, view);
+                if (noSpace.isPresent() && !waited) {
+                    progress.waits(noSpace.get());
+                }
+                waited = noSpace.isPresent();
+                if (left > 0 && !waited) {
                     progress.show(1 - (double) left / total, total);
                 }
                 if (timeout.filter(polling::exceeds).isPresent()) {
-                    throw timedOut(view, timeout.get());
+                    throw timedOut(view, timeout.get(), noSpace);
                 }
                 polling.pause();
                 view = read(view.volume().id());
@@ -81,18 +88,25 @@ public final class VolumeFlatten {
                 .sum();
     }
 
-    private StorageException timedOut(VolumeView view, Duration timeout) {
+    /** Returns the leader's reason if a copy of this volume waits for space. */
+    private static Optional<String> spaceWait(Answer.Servers servers, VolumeView view) {
+        return servers.problems().stream()
+                .filter(problem -> problem.kind().equals(Problem.WAITS_FOR_SPACE))
+                .filter(problem -> problem.subject().equals(view.volume().name()))
+                .map(Problem::message)
+                .findFirst();
+    }
+
+    private StorageException timedOut(VolumeView view, Duration timeout, Optional<String> noSpace) {
         boolean inSync =
                 view.extents().stream()
                         .allMatch(extent -> extent.inSync().containsAll(extent.mirrors()));
+        String continues =
+                "the copy continues in the background"
+                        + (inSync ? "" : ", but cannot finish until all its mirrors are in sync");
         return new StorageException(
                 ErrorCode.UNAVAILABLE,
-                "volume '%s' is not flattened after %d s; the copy continues in the background, but %s"
-                        .formatted(
-                                name,
-                                timeout.toSeconds(),
-                                inSync
-                                        ? "waits while a device has less than twice the space that it needs"
-                                        : "cannot finish until all its mirrors are in sync"));
+                "volume '%s' is not flattened after %d s; %s"
+                        .formatted(name, timeout.toSeconds(), noSpace.orElse(continues)));
     }
 }

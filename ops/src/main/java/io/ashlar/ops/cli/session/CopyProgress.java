@@ -60,6 +60,13 @@ public final class CopyProgress implements Progress {
     }
 
     @Override
+    public void waits(String reason) {
+        end();
+        err.println(reason);
+        err.flush();
+    }
+
+    @Override
     public void end() {
         if (lineOpen) {
             err.println();
