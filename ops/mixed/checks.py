@@ -3,6 +3,8 @@
 import functools
 import json
 import random
+import signal
+from collections.abc import Sequence
 
 from .cluster import SERVERS
 from .commands import Json
@@ -50,6 +52,20 @@ def await_redundancy(world: World) -> None:
                 or status["volumesDegraded"]):
             return
     raise Violation(f"redundancy is not restored within {LIMIT} s: {json.dumps(status)}")
+
+
+def stop_redundant_servers(world: World, servers: Sequence[str],
+                           number: int = signal.SIGTERM) -> None:
+    """Stops servers when none holds an extent's only in-sync mirror, whose data would be lost."""
+    for _ in world.threads.poll():
+        await_redundancy(world)
+        world.cluster.stop(servers, number)
+        if not any(mirror["server"] in servers and extent["inSync"] == [mirror["id"]]
+                   for view in show_volumes(world).values()
+                   for extent in view["extents"] for mirror in view["mirrors"]):
+            return
+        world.cluster.heal()
+    raise Violation(f"one of {servers} keeps holding the only in-sync mirror of an extent")
 
 
 def show_volumes(world: World) -> dict[str, Json]:

@@ -1,4 +1,4 @@
-"""Runs the daemons. Each has its own simulated machine: a process and a file system."""
+"""Runs the daemons. Each has a simulated machine: a process, a file system and an address."""
 
 import os
 import pathlib
@@ -8,24 +8,26 @@ import subprocess
 from collections.abc import Iterable, Sequence
 
 from .content import MIB
-from .disk import Disk
+from .disk import Disk, run
 from .errors import Violation
+from .network import Network, address
 from .threads import Threads
 
 PEERS = [f"metadata-{i}" for i in range(1, 4)]
 SERVERS = [f"server-{i}" for i in range(1, 5)]
 DAEMONS = PEERS + SERVERS
 DUPLICATE = "duplicate"  # the machine for a second process with a server's identity
+MACHINES = [*DAEMONS, DUPLICATE]
 DEVICE_BYTES = 192 * MIB
 DEVICE_CLASS = "ssd"
+PEER_PORT, NBD_PORT, NVME_PORT = 20000, 20001, 20002
 
 
-def port(machine: str) -> int:
-    """Fixed, because the run has its own network namespace. NBD and NVMe use the next two."""
-    return 20000 + 10 * [*DAEMONS, DUPLICATE].index(machine)
+def host(machine: str) -> str:
+    return address(MACHINES.index(machine))
 
 
-METADATA = ",".join(f"127.0.0.1:{port(peer)}" for peer in PEERS)
+METADATA = ",".join(f"{host(peer)}:{PEER_PORT}" for peer in PEERS)
 
 
 class Cluster:
@@ -33,7 +35,8 @@ class Cluster:
                  threads: Threads, rng: random.Random) -> None:
         self.launcher, self.scratch, self._logs, self._threads = launcher, scratch, logs, threads
         self.disks = {name: Disk(scratch / name, rng.choice(["ext4", "xfs"]),
-                                 DEVICE_BYTES + 256 * MIB) for name in [*DAEMONS, DUPLICATE]}
+                                 DEVICE_BYTES + 256 * MIB) for name in MACHINES}
+        self.network = Network(scratch / "network", MACHINES)
         self.key_files = [scratch / "keys-1", scratch / "keys-2"]  # two keys, in both orders
         self._processes: dict[str, subprocess.Popen[bytes]] = {}
 
@@ -44,6 +47,7 @@ class Cluster:
             file.write_text("".join(lines))
         for disk in self.disks.values():
             disk.create()
+        self.network.create()
         self.heal()
 
     def data(self, machine: str) -> pathlib.Path:
@@ -57,23 +61,25 @@ class Cluster:
         name = identity or machine
         if name in PEERS:
             words = ["metadata", "--id", name,
-                     "--peers", ",".join(f"{peer}@127.0.0.1:{port(peer)}" for peer in PEERS)]
+                     "--peers", ",".join(f"{peer}@{host(peer)}:{PEER_PORT}" for peer in PEERS)]
         else:
             words = ["--metadata", METADATA, "server", "--name", name, "--zone", name,
                      "--device", f"{self.device(machine)}={DEVICE_BYTES}",
                      "--device-class", DEVICE_CLASS,
-                     "--peer", f"127.0.0.1:{port(machine)}",
-                     "--nbd", f"127.0.0.1:{port(machine) + 1}",
-                     "--nvme", f"127.0.0.1:{port(machine) + 2}",
+                     "--peer", f"{host(machine)}:{PEER_PORT}",
+                     "--nbd", f"{host(machine)}:{NBD_PORT}",
+                     "--nvme", f"{host(machine)}:{NVME_PORT}",
                      "--master-key", str(self.key_files[0])]
         self._ready_file(machine).unlink(missing_ok=True)
         self._processes[machine] = self.spawn(
             machine, *words, "--dir", self.data(machine), "--ready-file", self._ready_file(machine))
 
-    def spawn(self, log_name: str, *words: object) -> "subprocess.Popen[bytes]":
-        with (self._logs / f"{log_name}.log").open("ab") as log:
+    def spawn(self, name: str, *words: object) -> "subprocess.Popen[bytes]":
+        """A process that is not named after a machine runs next to the clients."""
+        enter = self.network.enter(name) if name in MACHINES else []
+        with (self._logs / f"{name}.log").open("ab") as log:
             return subprocess.Popen(
-                ["setpriv", "--pdeathsig", "KILL", str(self.launcher), *map(str, words)],
+                [*enter, "setpriv", "--pdeathsig", "KILL", str(self.launcher), *map(str, words)],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
 
     def log(self, machine: str) -> str:
@@ -88,7 +94,7 @@ class Cluster:
     def pause(self, machines: Sequence[str]) -> None:
         self._signal(machines, signal.SIGSTOP)
 
-    def await_paused(self, machine: str) -> None:
+    def _await_paused(self, machine: str) -> None:
         """Returns when no thread is in a system call any more."""
         def paused() -> bool:
             tasks = pathlib.Path(f"/proc/{self._processes[machine].pid}/task")
@@ -126,8 +132,22 @@ class Cluster:
             self.disks[machine].unmount()
             self.disks[machine].mount()
 
+    def take_image(self, machine: str, running: bool) -> pathlib.Path:
+        """Copies a machine's files. Unless it is to keep running, the machine is left stopped."""
+        image = self.scratch / f"{machine}.image"
+        if running:
+            self.pause([machine])
+            self._await_paused(machine)
+        else:
+            self.stop([machine])
+        run("cp", "-a", "--sparse=always", self.disks[machine].path, image)
+        if running:
+            self.resume([machine])
+        return image
+
     def heal(self) -> None:
         """Ends every fault, and waits until all daemons are ready."""
+        self.network.heal()
         for disk in self.disks.values():
             disk.repair()
         self.resume(list(self._processes))
@@ -154,6 +174,7 @@ class Cluster:
             process.wait()
         for disk in self.disks.values():
             disk.unmount()
+        self.network.destroy()
 
     def _signal(self, machines: Iterable[str], number: int) -> None:
         for machine in machines:

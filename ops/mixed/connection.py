@@ -10,7 +10,7 @@ from typing import Any
 
 import nbd
 
-from .cluster import SERVERS, port
+from .cluster import NBD_PORT, SERVERS, host
 from .content import SECTOR, content
 from .errors import Unavailable
 from .volume import Change
@@ -23,7 +23,7 @@ def any_server(rng: random.Random) -> list[str]:
 def _connect(servers: Sequence[str]) -> tuple[str, socket.socket]:
     for server in servers:
         with contextlib.suppress(OSError):
-            return server, socket.create_connection(("127.0.0.1", port(server) + 1))
+            return server, socket.create_connection((host(server), NBD_PORT))
     raise Unavailable(f"none of {servers} listens")
 
 

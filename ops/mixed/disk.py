@@ -9,8 +9,8 @@ import time
 from .errors import SetupError
 
 TOOLS = {"unshare": "util-linux", "setpriv": "util-linux", "fsfreeze": "util-linux",
-         "mount": "mount", "ip": "iproute2", "mkfs.ext4": "e2fsprogs", "mkfs.xfs": "xfsprogs",
-         "xfs_io": "xfsprogs"}
+         "nsenter": "util-linux", "mount": "mount", "ip": "iproute2", "mkfs.ext4": "e2fsprogs",
+         "mkfs.xfs": "xfsprogs", "xfs_io": "xfsprogs"}
 
 
 def run(*words: object) -> None:

@@ -61,6 +61,33 @@ def freeze_peers(s: Step) -> None:
 
 
 @step
+def partition_servers(s: Step) -> None:
+    """All servers still reach the metadata group, which therefore takes none of them for dead."""
+    with s.load():
+        side = _choose(s, SERVERS, 1, 2)
+        others = [server for server in SERVERS if server not in side]
+        _partition(s, side, s.rng.sample(others, s.rng.randint(1, len(others))))
+
+
+@step
+def partition_cluster(s: Step) -> None:
+    """Some servers lose the quorum, and perhaps take the leader with them."""
+    leader = s.task().query("status")["leader"]
+    with s.load():
+        side = _choose(s, SERVERS, 1, 2, 4) + s.rng.choice([[], [leader], [leader]])
+        _partition(s, side, [daemon for daemon in DAEMONS if daemon not in side])
+
+
+def _partition(s: Step, side: Sequence[str], others: Sequence[str]) -> None:
+    """In half of the cases, packets are lost in only one direction."""
+    outward, inward = (side, others), (others, side)
+    for senders, receivers in s.rng.choice([[outward], [inward], *[[outward, inward]] * 2]):
+        s.world.journal.note(f"  from {' '.join(senders)} to {' '.join(receivers)}", show=True)
+        s.world.cluster.network.cut(senders, receivers)
+    _last(s, 2, 7, 12)
+
+
+@step
 def hang_disks(s: Step) -> None:
     """The longest hang exceeds the request timeout."""
     with s.load():

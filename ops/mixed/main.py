@@ -20,7 +20,7 @@ import time
 import traceback
 from collections.abc import Callable, Sequence
 
-from .cluster import DAEMONS, DUPLICATE
+from .cluster import MACHINES
 from .disk import TOOLS, run
 from .errors import SetupError, Unavailable, Violation
 
@@ -40,7 +40,7 @@ def main(arguments: Sequence[str]) -> int:
         print("faults: the mixed scenario mounts file systems and needs root", file=sys.stderr)
         return 2
     if os.environ.get(_INSIDE) != str(os.getpid()):
-        # No other process may hold our mounts through a power cut, or take our ports.
+        # No other process may hold our mounts through a power cut, or share our network.
         os.execvpe("unshare", ["unshare", "--mount", "--net", sys.executable, *sys.argv],
                    os.environ | {_INSIDE: str(os.getpid())})
     signal.signal(signal.SIGTERM, signal.default_int_handler)
@@ -90,7 +90,7 @@ def _run(options: argparse.Namespace, scratch: pathlib.Path) -> int:
 
     out = (options.out or pathlib.Path(tempfile.mkdtemp(prefix="ashlar-mixed-logs-"))).resolve()
     out.mkdir(parents=True, exist_ok=True)
-    for name in [*DAEMONS, DUPLICATE, "csi", "runner", "api"]:
+    for name in [*MACHINES, "csi", "runner", "api"]:
         (out / f"{name}.log").unlink(missing_ok=True)
     os.environ["TMPDIR"] = str(scratch)  # killed JVMs leave their native libraries there
     world = World(options.launcher.resolve(), scratch, out, random.Random(options.seed))

@@ -10,7 +10,7 @@ import time
 import uuid
 from collections.abc import Callable, Generator
 
-from .cluster import port
+from .cluster import NVME_PORT, host
 from .content import SECTOR
 from .errors import Violation
 
@@ -49,7 +49,7 @@ class Queue:
     """A connection without digests. Raises OSError if it fails."""
 
     def __init__(self, server: str, capsule_bytes: int) -> None:
-        self.socket = socket.create_connection(("127.0.0.1", port(server) + 2), timeout=1)
+        self.socket = socket.create_connection((host(server), NVME_PORT), timeout=1)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.socket.setblocking(False)
         self.output = bytearray(struct.pack("<BBBBI120x", IC_REQUEST, 0, 128, 0, 128))

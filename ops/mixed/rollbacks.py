@@ -44,7 +44,7 @@ def roll_back_only_mirror(s: Step) -> None:
     image = _take_image(s, server, running=False)
     cluster.heal()
     task.write(volume)
-    _stop_redundant_server(s, server, signal.SIGTERM)
+    checks.stop_redundant_servers(world, [server])
     _restore(image, [cluster.data(server), cluster.device(server)])
     cluster.heal()
     _read_if_served(world.client(volume, s.rng), server)
@@ -102,7 +102,7 @@ def _roll_back_server(s: Step, running: bool, device_only: bool, others_away: bo
                            for volume in world.shared_volumes()])
     if running:  # only the flushed positions in the metadata reveal that such an image is stale
         world.threads.sleep(2 * FLUSH_REPORT_SECONDS + world.commands.usual_seconds)
-    _stop_redundant_server(s, server, s.rng.choice([signal.SIGTERM, signal.SIGKILL]))
+    checks.stop_redundant_servers(world, [server], s.rng.choice([signal.SIGTERM, signal.SIGKILL]))
     if others_away:
         cluster.stop([other for other in SERVERS if other != server])
     _restore(image, [cluster.device(server)] + ([] if device_only else [cluster.data(server)]))
@@ -121,29 +121,8 @@ def _read_if_served(client: Client, server: str) -> None:
         client.read_everything()
 
 
-def _stop_redundant_server(s: Step, server: str, number: int) -> None:
-    """Stops a server when it holds no extent's only in-sync mirror, whose data would be lost."""
-    for _ in s.world.threads.poll():
-        checks.await_redundancy(s.world)
-        s.world.cluster.stop([server], number)
-        if all(any(mirror["extent"] == extent["id"] and mirror["inSync"]
-                   and mirror["server"] != server for mirror in view["mirrors"])
-               for view in checks.show_volumes(s.world).values() for extent in view["extents"]):
-            return
-        s.world.cluster.heal()
-    raise Violation(f"{server} keeps holding the only in-sync mirror of an extent")
-
-
 def _take_image(s: Step, machine: str, running: bool) -> pathlib.Path:
-    cluster, image = s.world.cluster, s.world.scratch / "machine-image"
-    if running:
-        cluster.pause([machine])
-        cluster.await_paused(machine)
-    else:
-        cluster.stop([machine])
-    run("cp", "-a", "--sparse=always", cluster.disks[machine].path, image)
-    if running:
-        cluster.resume([machine])
+    image = s.world.cluster.take_image(machine, running)
     s.world.journal.note(f"took an image of the {'running' if running else 'stopped'} {machine}")
     return image
 
