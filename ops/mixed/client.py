@@ -2,7 +2,7 @@
 
 import random
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 
 from .cluster import SERVERS
 from .connection import Connection, any_server
@@ -26,7 +26,7 @@ class Client:
         self.volume, self._journal, self._rng = volume, journal, rng
         self._export = export or volume.name
         self._connections: list[Link] = []
-        self.batches = 0
+        self.batches = self.changes_without_space = 0
 
     def __enter__(self) -> "Client":
         return self
@@ -73,6 +73,15 @@ class Client:
         if not self._change(connection, [("write", sectors, False)
                                          for sectors in [*ranges, range(end - 1, end)]]):
             raise Unavailable(f"{connection.name}: no space")
+
+    def write_mebibytes(self, offsets: Iterable[int]) -> None:
+        """Ends each with a small write, because a device counts an extent's last write twice."""
+        connection = self._connection()
+        for offset in offsets:
+            sectors = range(offset // SECTOR, min(offset + MIB, connection.size) // SECTOR)
+            for part in (sectors[:-8], sectors[-8:]):
+                if not self._change(connection, [("write", part, False)]):
+                    raise Unavailable(f"{connection.name}: no space")
 
     def flush(self) -> None:
         """Flushes again after a report of a loss. Each NVMe path may report it once."""
@@ -138,7 +147,9 @@ class Client:
                     self.volume.acknowledge(change)
                     self._journal.count("requests", change.kind)
                     self._journal.count("requests", "fua", change.fua)
-                elif error != "ENOSPC":
+                elif error == "ENOSPC":
+                    self.changes_without_space += 1
+                else:
                     raise Unavailable(f"{connection.name}: {change.kind}: {error}")
         finally:
             for change in changes:

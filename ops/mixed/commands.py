@@ -14,6 +14,12 @@ from .threads import LIMIT, Threads
 Json = dict[str, Any]
 
 
+class CommandFailed(Unavailable):
+    def __init__(self, message: str, output: str) -> None:
+        super().__init__(message)
+        self.output = output
+
+
 class Commands:
     def __init__(self, launcher: pathlib.Path, journal: Journal, threads: Threads) -> None:
         self._launcher, self._journal, self._threads = launcher, journal, threads
@@ -28,6 +34,16 @@ class Commands:
     def diagnose(self, *words: object) -> Json:
         """Runs a diagnostic command after a violation, when `attempt` would refuse to run it."""
         return self._run(words, kill_after=20)
+
+    def report(self, *words: object) -> Json:
+        """Runs a command that prints a report even if its exit code is 1."""
+        try:
+            return self.attempt(*words)
+        except CommandFailed as failure:
+            if not failure.output:
+                raise Violation(str(failure)) from None
+            answer: Json = json.loads(failure.output)
+            return answer
 
     def _run(self, words: tuple[object, ...], kill_after: float | None) -> Json:
         line, started = " ".join(map(str, words)), time.monotonic()
@@ -49,7 +65,7 @@ class Commands:
             message = f"{line}: {' '.join((error + out).split())[:600]}"
             self._journal.note(f"command failed: {message}")
             self._journal.count("outcomes", "commands failed")
-            raise Unavailable(message)
+            raise CommandFailed(message, out)
         self._journal.note(f"command done: {line}")
         self._journal.count("commands", " ".join(map(str, words[:2])))
         self.usual_seconds += (min(5, time.monotonic() - started) - self.usual_seconds) / 8

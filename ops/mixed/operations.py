@@ -55,16 +55,23 @@ def create(task: Task, encrypted: bool = False, on_one_server: bool = False,
     name, size = name or task.name("v"), MIB + _random_size(task, 3)
     extent = (64 if on_one_server else task.rng.choice([2, 3, 64])) * MIB
     mirrors = 1 if on_one_server else task.rng.choice([2, 3])
+    volume = create_with(task, size, extent, mirrors, encrypted, name)
+    if nvme:
+        volume.subsystem = task.command("volume", "publish", name, "--host", HOST_NQN)["subsystem"]
+    task.write(volume)
+    return volume
+
+
+def create_with(task: Task, size: int, extent: int, mirrors: int, encrypted: bool = False,
+                name: str | None = None) -> Volume:
+    """Creates an empty volume."""
+    name = name or task.name("v")
     task.command("volume", "create", name, "--size", size, "--extent-size", extent,
                  "--mirrors", mirrors, *_master_key(task, encrypted), done_if="ALREADY_EXISTS",
                  api=Request("POST", "/v1/volumes", {
                      "name": name, "size": size, "extentSize": extent, "encrypted": encrypted,
                      "policy": {"mirrors": mirrors}}))
-    volume = task.add(name, Image(size), encrypted)
-    if nvme:
-        volume.subsystem = task.command("volume", "publish", name, "--host", HOST_NQN)["subsystem"]
-    task.write(volume)
-    return volume
+    return task.add(name, Image(size), encrypted)
 
 
 @operation(volumes=0)
@@ -206,7 +213,7 @@ def schedule(task: Task, volume: Volume) -> None:
         with Capture([volume]) as capture:
             commands.attempt("snapshot", "schedule", volume.name, "--every", "1w", "--keep", 1)
             for _ in task.world.threads.poll(10 * commands.usual_seconds, 0.5):
-                rows = _snapshots_named(task, volume, "auto-")
+                rows = snapshots_named(task, volume, "auto-")
                 if rows:
                     break
             else:
@@ -287,12 +294,12 @@ def incremental_backup(task: Task, volume: Volume, base: str | None = None) -> N
 def restore_over_volume(task: Task, volume: Volume) -> None:
     backup, image = _back_up(task, volume)
     _overwrite(task, volume, image, "backup", "restore", backup, "--to", volume.name, "--overwrite",
-               *_store(task, volume))
+               *store_options(task, volume))
 
 
 @operation()
 def restore_to_file(task: Task, volume: Volume) -> None:
-    _restore_to_file(task, volume, *_back_up(task, volume))
+    check_backup(task, volume, *_back_up(task, volume))
 
 
 @operation()
@@ -304,7 +311,7 @@ def full_backup(task: Task, volume: Volume) -> None:
     backup, image = _back_up(task, volume, store=store, full=True)
     for pack in earlier:
         pack.unlink(missing_ok=True)
-    _restore_to_file(task, volume, backup, image, store)
+    check_backup(task, volume, backup, image, store)
     shutil.rmtree(_store_path(task, store))
 
 
@@ -322,13 +329,13 @@ def repair_backup(task: Task, volume: Volume) -> None:
             else:
                 pack.unlink()
         failures = task.failures
-        answer = task.command("backup", "repair", volume.name, *_store(task, volume, store),
+        answer = task.command("backup", "repair", volume.name, *store_options(task, volume, store),
                               done_if="still damaged")
         if not answer:
             raise Unavailable(f"the backup {backup} is still damaged")
         if task.failures == failures and backup.partition("@")[2] not in answer["repaired"]:
             raise Violation(f"the repair did not notice that {backup} has lost its data")
-        _restore_to_file(task, volume, backup, image, store)
+        check_backup(task, volume, backup, image, store)
 
     def remove_store() -> None:
         shutil.rmtree(_store_path(task, store))
@@ -343,19 +350,20 @@ def delete_backup(task: Task, volume: Volume) -> None:
     backups = [_back_up(task, volume), _back_up(task, volume)]
     task.rng.shuffle(backups)
     (deleted, _), kept = backups
-    task.command("backup", "delete", deleted, "--yes", *_store(task, volume), done_if="NOT_FOUND")
-    rows = task.query("backup", "list", volume.name, *_store(task, volume))["backups"]
+    task.command("backup", "delete", deleted, "--yes", *store_options(task, volume),
+                 done_if="NOT_FOUND")
+    rows = task.query("backup", "list", volume.name, *store_options(task, volume))["backups"]
     if any(f"{volume.name}@{row['name']}" == deleted for row in rows):
         raise Violation(f"the deleted backup {deleted} is still listed")
-    _restore_to_file(task, volume, *kept)
+    check_backup(task, volume, *kept)
 
 
 @operation()
 def prune_backups(task: Task, volume: Volume) -> None:
     _back_up(task, volume)
     newest = _back_up(task, volume)
-    task.command("backup", "prune", volume.name, "--keep", 1, *_store(task, volume))
-    task.command("backup", "verify", volume.name, *_store(task, volume))
+    task.command("backup", "prune", volume.name, "--keep", 1, *store_options(task, volume))
+    task.command("backup", "verify", volume.name, *store_options(task, volume))
     _restore_as_new_volume(task, volume, *newest)
 
 
@@ -366,7 +374,7 @@ def scheduled_backup(task: Task, volume: Volume) -> None:
     with Capture([volume]) as capture:
         with runner.running(world.cluster, world.threads, task.name("runner")) as first:
             task.command("backup", "schedule", volume.name, "--every", "1w", "--keep", 2,
-                         *_store(task, volume))
+                         *store_options(task, volume))
             world.threads.sleep(task.rng.uniform(0, 3))
             first.kill()
         with runner.running(world.cluster, world.threads, task.name("runner")):
@@ -378,7 +386,7 @@ def scheduled_backup(task: Task, volume: Volume) -> None:
             if row["name"].startswith("backup-") and row["schedule"]]
     if left:
         raise Violation(f"the scheduled backup of {volume.name} left the snapshots {left}")
-    rows = task.query("backup", "list", volume.name, *_store(task, volume))["backups"]
+    rows = task.query("backup", "list", volume.name, *store_options(task, volume))["backups"]
     sizes = {row["name"]: row["size"] for row in rows}
     if name not in sizes:
         raise Violation(f"the last good backup {volume.name}@{name} is not in the store")
@@ -420,7 +428,7 @@ def _any_snapshot(task: Task, volume: Volume) -> str:
     return task.rng.choice(list(volume.snapshots)) if volume.snapshots else snapshot(task, volume)
 
 
-def _snapshots_named(task: Task, volume: Volume, prefix: str) -> list[Json]:
+def snapshots_named(task: Task, volume: Volume, prefix: str) -> list[Json]:
     rows = task.world.commands.attempt("snapshot", "list", volume.name)["snapshots"]
     return [row for row in rows if row["name"].startswith(prefix) and row["state"] == "taken"]
 
@@ -458,7 +466,7 @@ def _store_path(task: Task, store: str) -> pathlib.Path:
     return path
 
 
-def _store(task: Task, volume: Volume, store: str = SHARED_STORE) -> list[object]:
+def store_options(task: Task, volume: Volume, store: str = SHARED_STORE) -> list[object]:
     if not volume.encrypted:
         return ["--store", _store_path(task, store)]
     key = task.world.scratch / f"{volume.name}.key"
@@ -476,16 +484,17 @@ def _back_up(task: Task, volume: Volume, source: str | None = None, store: str =
     """Backs up a snapshot, or else the live volume. Returns the backup's full name and content."""
     with Capture([volume]) as capture:
         row = task.command("backup", "create", f"{volume.name}@{source}" if source else volume.name,
-                           *["--full"] * full, *_store(task, volume, store))["backups"][-1]
+                           *["--full"] * full, *store_options(task, volume, store))["backups"][-1]
     return (f"{volume.name}@{row['name']}",
             volume.snapshots[source] if source else capture.image(volume, row["size"]))
 
 
-def _restore_to_file(task: Task, volume: Volume, backup: str, image: Image,
-                     store: str = SHARED_STORE) -> None:
+def check_backup(task: Task, volume: Volume, backup: str, image: Image,
+                 store: str = SHARED_STORE) -> None:
+    """Restores a backup to a file, and compares it."""
     file = task.world.scratch / f"{volume.name}.restored"
-    task.command("backup", "restore", backup, "--to-file", file, *_store(task, volume, store),
-                 cleanup=lambda: file.unlink(missing_ok=True))
+    task.command("backup", "restore", backup, "--to-file", file,
+                 *store_options(task, volume, store), cleanup=lambda: file.unlink(missing_ok=True))
     data = file.read_bytes()
     file.unlink()
     if len(data) != image.size:
@@ -502,6 +511,6 @@ def _restore_as_new_volume(task: Task, volume: Volume, backup: str, image: Image
             task.world.commands.attempt("volume", "delete", name, "--snapshots", "--force")
 
     task.command("backup", "restore", backup, "--to", name, "--mirrors", task.rng.choice([2, 3]),
-                 *_master_key(task, volume.encrypted), *_store(task, volume),
+                 *_master_key(task, volume.encrypted), *store_options(task, volume),
                  cleanup=delete_partial_volume)
     task.verify(task.add(name, image.copy(), volume.encrypted))

@@ -3,10 +3,9 @@
 from . import checks, operations
 from .cluster import DEVICE_CLASS, SERVERS
 from .commands import Json
-from .connection import Connection, any_server
-from .content import MIB, SECTOR
+from .connection import any_server
+from .content import MIB
 from .errors import Unavailable, Violation
-from .image import Image
 from .load import Step, step
 from .operations import operation
 from .task import Task
@@ -130,15 +129,13 @@ def reboot_in_maintenance(s: Step) -> None:
 def balance_through_kills(s: Step) -> None:
     """A large volume is written to two servers. One server is killed as the balancer spreads it."""
     world, task = s.world, s.task()
-    name, empty = task.name("v"), s.rng.sample(SERVERS, 2)
+    empty = s.rng.sample(SERVERS, 2)
     task.command("settings", "--balancer", "off")
     for server in empty:
         task.command("server", "maintenance", "enter", server, "--force")
-    task.command("volume", "create", name, "--size", BALLAST_BYTES, "--extent-size", 4 * MIB,
-                 "--mirrors", 2, done_if="ALREADY_EXISTS")
-    ballast = task.add(name, Image(BALLAST_BYTES), encrypted=False)
-    world.reserved.add(name)
-    task.retry(lambda: _fill(ballast))
+    ballast = operations.create_with(task, BALLAST_BYTES, extent=4 * MIB, mirrors=2)
+    world.reserved.add(ballast.name)
+    task.fill(ballast)
     task.verify(ballast)
     for server in empty:
         task.command("server", "maintenance", "exit", server)
@@ -151,7 +148,7 @@ def balance_through_kills(s: Step) -> None:
         task.command("settings", "--balancer", "on")
         world.threads.wait(moved, 10)  # an operation may keep the balancer paused
         world.cluster.kill([victim])
-    world.threads.require(moved, f"the balancer moved no mirror of {name}", 1)
+    world.threads.require(moved, f"the balancer moved no mirror of {ballast.name}", 1)
     checks.await_redundancy(world)
     task.verify(ballast)
     world.reserved.clear()
@@ -168,17 +165,3 @@ def _show(task: Task, volume: Volume) -> Json:
 
 def _servers_of(view: Json) -> set[str]:
     return {mirror["server"] for mirror in view["mirrors"]}
-
-
-def _fill(volume: Volume) -> None:
-    with Connection(SERVERS, volume.name) as connection:
-        for start in range(0, volume.size // SECTOR, MIB // SECTOR):
-            change = volume.request("write", range(start, start + MIB // SECTOR))
-            try:
-                error = connection.reply(connection.send(change))
-                if error:
-                    raise Unavailable(f"{connection.name}: write: {error}")
-            except Unavailable:
-                volume.fail(change)
-                raise
-            volume.acknowledge(change)

@@ -8,7 +8,7 @@ import itertools
 import random
 import threading
 import uuid
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import TypeVar
 
 from .api import Request
@@ -115,6 +115,14 @@ class Task:
         def attempt() -> None:
             with self.world.client(volume, self._timing, export) as client:
                 client.write_everywhere()
+                client.flush()
+        self.retry(attempt)
+
+    def fill(self, volume: Volume, offsets: Sequence[int] | None = None) -> None:
+        """Like `write`, but writes a MiB at each offset, or else the whole volume."""
+        def attempt() -> None:
+            with self.world.client(volume, self._timing) as client:
+                client.write_mebibytes(range(0, volume.size, MIB) if offsets is None else offsets)
                 client.flush()
         self.retry(attempt)
 

@@ -3,6 +3,7 @@
 
 import pathlib
 import random
+import struct
 import sys
 import unittest
 
@@ -11,6 +12,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3]))
 from mixed.capture import Capture  # noqa: E402
 from mixed.content import SECTOR, content  # noqa: E402
 from mixed.deck import Deck  # noqa: E402
+from mixed.device_log import BLOCK, CLASSES, damage  # noqa: E402
 from mixed.errors import Violation  # noqa: E402
 from mixed.image import Image, check_diff  # noqa: E402
 from mixed.volume import Volume  # noqa: E402
@@ -158,6 +160,25 @@ class DiffTest(unittest.TestCase):
         for runs in ([], [(9 * SECTOR, SECTOR, True)]):
             with self.assertRaises(Violation):
                 check_diff("test", before, after, runs)
+
+
+class DamageTest(unittest.TestCase):
+    BLOCKS = [content(tag, range(BLOCK // SECTOR)) for tag in range(1, 65)]
+
+    def damaged(self, record_type, body_length, block_class):
+        """Returns the blocks that are damaged in a log of one record."""
+        head = struct.pack("<4sBB6xI60xI24x", b"ASHR", 1, record_type, body_length,
+                           len(self.BLOCKS) * BLOCK) + bytes(-(-body_length // 8) * 8)
+        log = bytearray(head + b"".join(self.BLOCKS))
+        damage(log, block_class)
+        self.assertEqual(head, log[:len(head)])
+        return [block for block in self.BLOCKS if block not in log]
+
+    def test_damages_each_block_in_one_class_whatever_record_holds_it(self):
+        write, copy = 1, 3
+        by_class = [self.damaged(write, 260, each) for each in range(CLASSES)]
+        self.assertEqual(sorted(self.BLOCKS), sorted(sum(by_class, [])))
+        self.assertEqual(by_class, [self.damaged(copy, 1024, each) for each in range(CLASSES)])
 
 
 class DeckTest(unittest.TestCase):
