@@ -25,6 +25,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <skipTests>false</skipTests>
+    <!-- This file exists while a module has classes that were compiled without static analysis. -->
+    <unchecked.marker>${project.build.directory}/unchecked</unchecked.marker>
     <!-- Tests tagged "long" run separately, with mvn verify -Plong. -->
     <excludedGroups>long</excludedGroups>
     <!-- Long tests that are also tagged "full" run only with -Dashlar.full=true. -->
@@ -55,6 +57,9 @@
     <jspecify.version>1.0.0</jspecify.version>
     <jackson.version>2.22.4</jackson.version>
     <junit.version>5.14.4</junit.version>
+    <!-- When Maven runs on an older JDK, Surefire and Failsafe 3.5 cannot fork twice, and 3.6.0
+         succeeds without running any test. -->
+    <surefire.version>3.6.1</surefire.version>
     <archunit.version>1.5.0</archunit.version>
     <japicmp.version>0.27.0</japicmp.version>
     <errorprone.version>2.52.0</errorprone.version>
@@ -307,7 +312,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>${surefire.version}</version>
           <configuration>
             <argLine>${test.jvm.flags} ${ashlar.jvm.flags}</argLine>
             <trimStackTrace>false</trimStackTrace>
@@ -342,6 +347,32 @@
               <!-- Select a toolchain even if Maven runs on JDK 25. Without one, the exec plugin
                    uses the java on the PATH. -->
               <useJdk>Never</useJdk>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- The compiler plugin does not notice changed arguments. After a build with -Pquick it
+             would find nothing to compile, and so skip Error Prone. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>unchecked-classes</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <condition property="outdated" value="*classes/**/*.class" else="none">
+                  <available file="${unchecked.marker}"/>
+                </condition>
+                <delete>
+                  <fileset dir="${project.build.directory}" includes="${outdated}" erroronmissingdir="false"/>
+                </delete>
+                <delete file="${unchecked.marker}"/>
+              </target>
             </configuration>
           </execution>
         </executions>
@@ -395,9 +426,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <!-- When Maven runs on an older JDK, Surefire 3.5 cannot fork twice, and 3.6.0 succeeds
-             without running any test. -->
-        <version>3.6.1</version>
+        <version>${surefire.version}</version>
         <configuration>
           <argLine>-Xmx${test.heap} ${test.jvm.flags} ${ashlar.jvm.flags}</argLine>
           <trimStackTrace>false</trimStackTrace>
@@ -476,6 +505,20 @@
       </properties>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>unchecked-classes</id>
+                <configuration>
+                  <target combine.self="override">
+                    <touch file="${unchecked.marker}" mkdirs="true" verbose="false"/>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
