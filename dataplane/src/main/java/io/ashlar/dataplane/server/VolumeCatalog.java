@@ -18,6 +18,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
@@ -192,7 +193,10 @@ final class VolumeCatalog implements VolumeDirectory {
                 view -> {
                     Publications publications = view.volume().publications();
                     if (Admission.of(publications).refuses(publication(name))) {
-                        reply.failed(ErrorCode.HELD, refusal(volume(name), publications));
+                        reply.failed(
+                                ErrorCode.HELD,
+                                RewriteRow.refusal(view.volume())
+                                        .orElseGet(() -> refusal(volume(name), publications)));
                     } else if (publication(name) > publications.changes()) {
                         reply.failed(
                                 ErrorCode.UNAVAILABLE,

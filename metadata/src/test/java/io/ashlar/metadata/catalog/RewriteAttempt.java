@@ -8,6 +8,7 @@ import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 
 /** Sends the commands of one attempt at a rewrite, as the process that makes it would. */
 final class RewriteAttempt {
@@ -27,9 +28,25 @@ final class RewriteAttempt {
     }
 
     Command start(RewriteSource source, boolean force) {
+        return start(source, force, row -> row);
+    }
+
+    /** Starts an attempt that knows that another source has written. */
+    Command replace(RewriteSource source) {
+        return start(source, false, RewriteRow::replacing);
+    }
+
+    private Command start(RewriteSource source, boolean force, UnaryOperator<RewriteRow> change) {
         return new Command.StartRewrite(
-                RewriteRow.of(
-                        volume, id, source, PREVIOUS, RewriteProgress.Undo.SNAPSHOT, id, "a test"),
+                change.apply(
+                        RewriteRow.of(
+                                volume,
+                                id,
+                                source,
+                                PREVIOUS,
+                                RewriteProgress.Undo.SNAPSHOT,
+                                id,
+                                "a test")),
                 tables.volumes().get(volume).orElseThrow().publications().changes(),
                 force);
     }

@@ -21,6 +21,7 @@ import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Reservation;
+import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteProgress.Phase;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteRow.End;
@@ -187,7 +188,8 @@ class RewritesTest {
         cluster.refused(ErrorCode.HELD, second.start(BACKUP, false));
         cluster.now += Liveness.TIMEOUT.toMillis();
 
-        cluster.accepted(second.start(BACKUP, false));
+        cluster.refused(ErrorCode.CONFLICT, second.start(BACKUP, false));
+        cluster.accepted(second.replace(BACKUP));
 
         assertTrue(rewrite().replaced() && rewrite().progress().mixed());
         assertEquals(
@@ -198,6 +200,30 @@ class RewritesTest {
         cluster.refused(ErrorCode.FENCED, first.write());
         cluster.accepted(second.end(End.UNDONE));
         cluster.refused(ErrorCode.FENCED, first.end(End.FINISHED));
+    }
+
+    @Test
+    void beforeTheFirstWriteEachAttemptChoosesItsOwnWayBack() {
+        RewriteRow unguarded =
+                RewriteRow.of(
+                        db,
+                        first.id,
+                        BACKUP,
+                        "first",
+                        RewriteProgress.Undo.NONE,
+                        first.id,
+                        "a test");
+        cluster.accepted(new Command.StartRewrite(unguarded, 0, false));
+        cluster.accepted(second.start(BACKUP, true));
+        assertEquals(PREVIOUS, rewrite().previous());
+        assertEquals(RewriteProgress.Undo.SNAPSHOT, rewrite().progress().undo());
+    }
+
+    @Test
+    void usersCannotSetTheLabelOfRewrites() {
+        Map<String, String> label = Map.of(RewriteRow.LABEL, "x");
+        cluster.refused(ErrorCode.INVALID, new Command.SetLabels("db", label, Set.of()));
+        cluster.refused(ErrorCode.INVALID, ApiCluster.newVolume("other").withLabels(label));
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.ashlar.common.rpc.Status;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.Publications.Publication;
+import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
@@ -80,6 +81,7 @@ final class Listing {
                         new Volume.Status(
                                 volume.publications().rows().stream()
                                         .map(Publication::node)
+                                        .filter(node -> !node.equals(RewriteRow.NODE))
                                         .toList(),
                                 Optional.of(condition(volume.policy(), health)))));
     }

@@ -26,15 +26,14 @@ final class RewriteChanges {
                         .filter(row ->
                                 !row.deleted()
                                         && row.publications().changes() == e.publicationChanges());
-        if (found.isEmpty() || !RewriteRule.hasSource(tables, e.row())) {
+        Optional<RewriteRow> earlier = tables.rewrites().get(e.row().volume());
+        if (found.isEmpty()
+                || !RewriteRule.hasSource(tables, e.row())
+                || earlier.filter(before -> !before.admits(e.row())).isPresent()) {
             return new Stale("volume " + e.row().volume() + " or its snapshot changed");
         }
         VolumeRow volume = found.get();
-        RewriteRow row =
-                tables.rewrites()
-                        .get(volume.id())
-                        .map(before -> before.takenOverBy(e.row()))
-                        .orElse(e.row());
+        RewriteRow row = earlier.map(before -> before.takenOverBy(e.row())).orElse(e.row());
         Map<String, String> labels = new HashMap<>(volume.labels());
         labels.put(RewriteRow.LABEL, row.source().description());
         Publications exclusive =

@@ -13,6 +13,7 @@ import io.ashlar.metadata.catalog.rules.RenameRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Labels;
+import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
@@ -104,7 +105,8 @@ final class NamingPlans {
         Map<String, String> next = new TreeMap<>(volume.labels());
         next.keySet().removeAll(c.remove());
         next.putAll(c.set());
-        checkLabels(next);
+        checkLabels(c.set());
+        checkLimits(next);
         for (String key : c.set().keySet()) {
             if (c.remove().contains(key)) {
                 throw new Refusal(
@@ -116,7 +118,16 @@ final class NamingPlans {
                 : new Proposed(new Event.VolumeLabelled(volume.id(), volume.labels(), next));
     }
 
+    /** Checks the labels that a user sets. */
     static void checkLabels(Map<String, String> labels) {
+        if (labels.containsKey(RewriteRow.LABEL)) {
+            throw new Refusal(
+                    ErrorCode.INVALID, "the label '" + RewriteRow.LABEL + "' is reserved");
+        }
+        checkLimits(labels);
+    }
+
+    private static void checkLimits(Map<String, String> labels) {
         try {
             Labels.check(labels);
         } catch (StorageException e) {

@@ -47,7 +47,8 @@ final class RewritePlans {
         } else if (!c.force()) {
             checkInterrupted(volume, before.get(), now);
         }
-        if (volume.publications().changes() != c.publicationChanges()) {
+        if (volume.publications().changes() != c.publicationChanges()
+                || before.filter(row -> !row.admits(wanted)).isPresent()) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
                     "volume '%s' was published or rewritten meanwhile: try again"
@@ -91,7 +92,7 @@ final class RewritePlans {
         if (row.imported()) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
-                    "the %s of volume '%s' is from imported tables, and may have ended since their export: if so, run 'ashlar rewrite abandon %s --force', and otherwise add --force"
+                    "the %s of volume '%s' is from imported tables, and may have ended since their export: if so, run 'ashlar rewrite abandon %s --accept-mixed-content --force', and otherwise add --force"
                             .formatted(row.source().kind().word(), volume.name(), volume.name()));
         }
         if (row.running(now)) {
