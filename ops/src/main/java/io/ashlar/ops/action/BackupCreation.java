@@ -13,10 +13,12 @@ import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.SnapshotSource;
 import io.ashlar.ops.tool.IfEnded;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 import java.util.function.Supplier;
@@ -38,13 +40,20 @@ public final class BackupCreation {
     private final Supplier<Progress> newProgress;
     private final String store;
     private final Consumer<String> warnings;
+    private final UUID request;
 
+    /**
+     * All attempts at one backup have the same {@code request}, so each takes over the hold that
+     * the last has left.
+     */
     public BackupCreation(
             ClusterAccess cluster,
+            UUID request,
             String store,
             Supplier<Progress> newProgress,
             Consumer<String> warnings,
             Consumer<String> errors) {
+        this.request = request;
         this.store = store;
         this.warnings = warnings;
         this.cluster = cluster;
@@ -56,7 +65,7 @@ public final class BackupCreation {
     public Backup create(Backups backups, String target, boolean full) {
         SaveOperation operation = full ? backups::createFull : backups::create;
         return SnapshotName.of(target)
-                .map(given -> save(operation, target, given.snapshot()))
+                .map(given -> save(operation, target, given.snapshot(), () -> {}))
                 .orElseGet(() -> saveCurrent(operation, target));
     }
 
@@ -124,20 +133,26 @@ public final class BackupCreation {
 
     private Backup saveAndDelete(SaveOperation operation, SnapshotName temporary, String name) {
         Backup backup;
-        try (IfEnded _ = new IfEnded(() -> deleteOrReport(temporary))) {
-            backup = save(operation, temporary.toString(), name);
+        try {
+            backup = save(operation, temporary.toString(), name, () -> deleteOrReport(temporary));
         } catch (RuntimeException | OutOfMemoryError e) { // report the original failure
             deleteOrReport(temporary);
             throw e;
         }
-        delete(temporary);
+        try {
+            delete(temporary);
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.IN_USE && e.code() != ErrorCode.HELD) {
+                throw e;
+            }
+            warnings.accept(
+                    "%s; delete the snapshot '%s' then".formatted(e.getMessage(), temporary));
+        }
         return backup;
     }
 
     private void delete(SnapshotName snapshot) {
-        cluster.submit(
-                new Command.DeleteSnapshot(snapshot.volume(), snapshot.snapshot()),
-                Answer.Done.class);
+        new SnapshotDeletion(cluster).run(snapshot);
     }
 
     private void deleteOrReport(SnapshotName snapshot) {
@@ -150,12 +165,27 @@ public final class BackupCreation {
         }
     }
 
-    private Backup save(SaveOperation operation, String snapshot, String name) {
+    /**
+     * Saves a snapshot under a hold. If the JVM shuts down, {@code cleanUp} runs after the hold is
+     * released.
+     */
+    private Backup save(SaveOperation operation, String snapshot, String name, Runnable cleanUp) {
         SnapshotSource source = new VolumeExports(cluster).source(snapshot);
         long size = source.snapshot().sizeBytes();
         Progress progress = newProgress.get();
         Backup backup;
-        try {
+        try (SnapshotHold hold =
+                        new SnapshotHold(
+                                cluster,
+                                holdId(source.snapshot()),
+                                source.snapshot(),
+                                "backup " + name,
+                                warnings);
+                IfEnded _ =
+                        new IfEnded(() -> {
+                            hold.release();
+                            cleanUp.run();
+                        })) {
             backup =
                     operation.save(
                             cluster.clusterId(), source, name, done -> progress.show(done, size));
@@ -164,6 +194,11 @@ public final class BackupCreation {
         }
         recordSuccess(source.snapshot(), name);
         return backup;
+    }
+
+    private UUID holdId(SnapshotRow snapshot) {
+        return UUID.nameUUIDFromBytes(
+                (request + "/" + snapshot.id()).getBytes(StandardCharsets.UTF_8));
     }
 
     /**

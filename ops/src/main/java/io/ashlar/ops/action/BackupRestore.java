@@ -7,36 +7,47 @@ import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.RewriteProgress;
+import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.backup.Backup;
+import io.ashlar.ops.backup.BackupHold;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.ImageFile;
-import io.ashlar.ops.backup.RestoreTarget;
 import io.ashlar.ops.report.RestoreReport;
 import io.ashlar.ops.report.TransferReport;
+import io.ashlar.ops.tool.IfEnded;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Writes a backup to a new volume, over an existing one, or to an image file. */
+/**
+ * Writes a backup to a new volume, over an existing one, or to an image file. The backup is held in
+ * its store until the restore has ended.
+ */
 public final class BackupRestore {
     private final ClusterAccess cluster;
     private final Backups backups;
     private final Backup backup;
-    private final boolean skipUnreadable;
+    private final BackupContent content;
     private final Consumer<String> warnings;
     private final Consumer<String> errors;
-    private final Supplier<Progress> newProgress;
     private final long startNanos = System.nanoTime();
-    private List<Backups.Skipped> skipped = List.of();
 
+    /**
+     * Prepares the restore of a backup in the open store {@code backups}, which is at {@code
+     * store}.
+     */
     public BackupRestore(
             ClusterAccess cluster,
+            BackupStoreAccess store,
             Backups backups,
             Backup backup,
             boolean skipUnreadable,
@@ -46,17 +57,84 @@ public final class BackupRestore {
         this.cluster = cluster;
         this.backups = backups;
         this.backup = backup;
-        this.skipUnreadable = skipUnreadable;
+        this.content = new BackupContent(store, backups, backup, skipUnreadable, newProgress);
         this.warnings = warnings;
         this.errors = errors;
-        this.newProgress = newProgress;
+    }
+
+    /** Finishes an interrupted restore of a volume, from the store that it began with. */
+    public static RestoreReport finish(
+            ClusterAccess cluster,
+            VolumeRewrite rewrite,
+            RewriteRow row,
+            BackupStoreAccess store,
+            boolean force,
+            Supplier<Progress> newProgress,
+            Consumer<String> warnings) {
+        SnapshotName name = VolumeExports.parseSnapshotName(row.source().name());
+        return store.use(
+                warnings,
+                backups -> {
+                    Backup backup = backups.find(name.volume(), Optional.of(name.snapshot()));
+                    BackupRestore restore =
+                            new BackupRestore(
+                                    cluster,
+                                    store,
+                                    backups,
+                                    backup,
+                                    row.source().skipUnreadable(),
+                                    newProgress,
+                                    warnings,
+                                    warnings);
+                    return restore.holding(
+                            restore.hold(row.id(), rewrite.volumeName()),
+                            row.id(),
+                            rewrite.volumeName(),
+                            () -> rewrite.finish(row, restore.content, force));
+                });
+    }
+
+    /** Returns the store that a restore reads. */
+    public static BackupStoreAccess storeOf(RewriteSource source) {
+        if (source.store().isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.NOT_FOUND,
+                    "the location of the backup's store is not recorded: repeat the restore command");
+        }
+        return new BackupStoreAccess(
+                source.store(),
+                Optional.of(source.keyFile()).filter(file -> !file.isEmpty()).map(Path::of));
+    }
+
+    /** Releases the hold of a rewrite that has ended or was replaced, if it was a restore. */
+    static void releaseHold(UUID id, RewriteSource source, Consumer<String> warnings) {
+        if (source.kind() != RewriteSource.Kind.RESTORE) {
+            return;
+        }
+        String volume = VolumeExports.parseSnapshotName(source.name()).volume();
+        try {
+            storeOf(source).use(_ -> {}, backups -> backups.release(volume, id));
+        } catch (StorageException e) {
+            warnings.accept(
+                    "backup '%s' may still be held (%s): run 'ashlar backup release %s'"
+                            .formatted(source.name(), e.getMessage(), id));
+        }
+    }
+
+    /** Releases the hold that an attempt at this request has left. */
+    void releaseHold(UUID request) {
+        releaseHold(request, content.source(), warnings);
     }
 
     /** Restores to a raw image file, which needs no cluster. */
     public RestoreReport toFile(Path file, boolean overwrite) {
-        try (ImageFile image = ImageFile.create(file, backup.size(), overwrite)) {
-            write(image);
+        BackupHold hold = holdFor(UUID.randomUUID(), "a restore to a file");
+        try (IfEnded _ = new IfEnded(hold::release);
+                ImageFile image = ImageFile.create(file, backup.size(), overwrite)) {
+            content.writeTo(image);
             image.commit();
+        } finally {
+            hold.release();
         }
         return report(file.toString(), Optional.empty());
     }
@@ -69,6 +147,7 @@ public final class BackupRestore {
      */
     public RestoreReport toVolume(
             String name,
+            RewriteRequest request,
             Optional<OverwritePolicy> overwrite,
             VolumePolicy policy,
             Optional<Integer> blockSize,
@@ -76,16 +155,17 @@ public final class BackupRestore {
         int blockBytes = blockSize.orElseGet(() -> backups.blockBytes(backup));
         Optional<VolumeRow> existing = cluster.findVolume(name);
         if (existing.isEmpty()) {
-            VolumeId id = create(name, policy, blockBytes, labels);
-            new NewVolumeGuard(name, () -> delete(id), errors).fill(() -> write(name, id, false));
-            return report(name, Optional.empty());
+            return toNewVolume(name, request, () -> create(name, policy, blockBytes, labels));
         }
+        VolumeRewrite rewrite = new VolumeRewrite(cluster, existing.get(), warnings);
         OverwritePolicy options =
-                overwrite.orElseThrow(() ->
-                        new StorageException(
-                                ErrorCode.ALREADY_EXISTS,
-                                "volume '%s' exists: name another with --to, or add --overwrite to replace its content"
-                                        .formatted(name)));
+                overwrite
+                        .or(() -> continuation(existing.get(), rewrite))
+                        .orElseThrow(() ->
+                                new StorageException(
+                                        ErrorCode.ALREADY_EXISTS,
+                                        "volume '%s' exists: name another with --to, or add --overwrite to replace its content"
+                                                .formatted(name)));
         checkFit(existing.get(), policy.key().isPresent(), blockBytes);
         if (policy.hasMirrorRules() && !policy.sameMirrorRules(existing.get().policy())) {
             throw new StorageException(
@@ -93,14 +173,90 @@ public final class BackupRestore {
                     "volume '%s' exists, and a restore does not change its device class, strict zones or minimum number of copies: use 'ashlar volume set'"
                             .formatted(name));
         }
-        OverwriteGuard guard = new OverwriteGuard(cluster, existing.get(), warnings);
-        Optional<SnapshotName> saved = guard.prepare("restore", options, () -> verify(name));
+        return holding(
+                hold(request.id(), name),
+                request.id(),
+                name,
+                () -> rewrite.run(content, request, options));
+    }
+
+    /** The command that created a volume for this backup may be repeated as it was. */
+    private Optional<OverwritePolicy> continuation(VolumeRow volume, VolumeRewrite rewrite) {
+        return RewriteRow.describe(volume)
+                .flatMap(_ -> rewrite.unfinished())
+                .filter(row ->
+                        row.progress().undo() == RewriteProgress.Undo.DELETION
+                                && row.source().sameContent(content.source()))
+                .map(_ -> new OverwritePolicy(false, true));
+    }
+
+    /**
+     * Takes the hold first, because the volume is unprotected from its creation until its rewrite
+     * starts.
+     */
+    private RestoreReport toNewVolume(
+            String name, RewriteRequest request, Supplier<VolumeRow> creation) {
+        BackupHold hold = hold(request.id(), name);
+        VolumeRow volume;
         try {
-            write(name, existing.get().id(), true);
-        } catch (RuntimeException | OutOfMemoryError e) {
-            throw guard.partial(e, "restored", saved);
+            volume = creation.get();
+        } catch (RuntimeException e) {
+            hold.release();
+            throw e;
         }
-        return report(name, saved);
+        VolumeRewrite rewrite = new VolumeRewrite(cluster, volume, warnings);
+        Runnable deletion =
+                () -> {
+                    if (!rewrite.wasTakenOver()) {
+                        delete(volume.id());
+                        hold.release();
+                    }
+                };
+        new NewVolumeGuard(volume.name(), deletion, errors)
+                .fill(() ->
+                        holding(hold, request.id(), name, () -> rewrite.fill(content, request)));
+        return report(volume.name(), Optional.empty());
+    }
+
+    /** Runs a rewrite under a hold, which stays for as long as the rewrite is recorded. */
+    private RestoreReport holding(
+            BackupHold hold, UUID id, String volume, Supplier<VolumeRewrite.Result> rewrite) {
+        VolumeRewrite.Result result;
+        try (hold) {
+            try (IfEnded _ = new IfEnded(() -> releaseUnlessRecorded(hold, id))) {
+                result = rewrite.get();
+            } catch (RuntimeException | OutOfMemoryError e) {
+                releaseUnlessRecorded(hold, id);
+                throw e;
+            }
+            hold.release();
+        }
+        return report(volume, result.previous());
+    }
+
+    private BackupHold hold(UUID id, String volume) {
+        return holdFor(id, "a restore to volume '" + volume + "'");
+    }
+
+    private BackupHold holdFor(UUID id, String purpose) {
+        BackupHold hold = backups.hold(backup, id, purpose + " (" + Heartbeats.owner() + ")");
+        hold.warning().ifPresent(warnings);
+        return hold;
+    }
+
+    /** If the metadata group does not answer, the hold stays. */
+    private void releaseUnlessRecorded(BackupHold hold, UUID id) {
+        try {
+            Query all = new Query.ListRewrites(Optional.empty(), Optional.empty());
+            if (cluster.ask(all, Answer.Rewrites.class).rows().stream()
+                    .noneMatch(row -> row.id().equals(id))) {
+                hold.release();
+            }
+        } catch (StorageException e) {
+            if (e.code() == ErrorCode.WRONG_VERSION) {
+                hold.release();
+            }
+        }
     }
 
     private void checkFit(VolumeRow existing, boolean encrypted, int blockBytes) {
@@ -128,17 +284,7 @@ public final class BackupRestore {
         }
     }
 
-    /** Reads the whole backup as the restore will, and discards the data. */
-    private void verify(String volume) {
-        try {
-            write(RestoreTarget.DISCARD);
-        } catch (StorageException e) {
-            throw new StorageException(
-                    e.code(), "%s; volume '%s' is unchanged".formatted(e.getMessage(), volume), e);
-        }
-    }
-
-    private VolumeId create(
+    private VolumeRow create(
             String name, VolumePolicy policy, int blockBytes, Map<String, String> labels) {
         if (backup.encrypted() && policy.key().isEmpty()) {
             throw new StorageException(
@@ -148,36 +294,11 @@ public final class BackupRestore {
         }
         return new VolumeCreation(cluster, labels)
                 .create(name, backup.size(), 0, policy, blockBytes)
-                .volume()
-                .id();
-    }
-
-    private void write(String name, VolumeId id, boolean zeroFirst) {
-        try (BulkClient volume = new VolumeExports(cluster).attach(name, id)) {
-            if (zeroFirst) {
-                volume.zero(0, volume.bytes());
-            }
-            write(RestoreTarget.of(volume));
-        }
-    }
-
-    private void write(RestoreTarget target) {
-        Progress progress = newProgress.get();
-        try {
-            skipped =
-                    backups.restoreTo(
-                            backup,
-                            target,
-                            skipUnreadable,
-                            done -> progress.show(done, backup.size()));
-        } finally {
-            progress.end();
-        }
+                .volume();
     }
 
     /**
-     * Deletes the new volume after a failed restore. Forcing the deletion is safe, because only
-     * this restore can have the volume attached. Another volume may have taken its name since.
+     * Deletes the new volume after a failed restore. Another volume may have taken its name since.
      */
     private void delete(VolumeId id) {
         for (String name : cluster.names(List.of(id)).values()) {
@@ -205,7 +326,7 @@ public final class BackupRestore {
                         backup.data(),
                         (System.nanoTime() - startNanos) / 1e9,
                         saved.map(SnapshotName::toString)),
-                skipped.stream()
+                content.skipped().stream()
                         .map(range -> new RestoreReport.Range(range.offset(), range.length()))
                         .toList());
     }

@@ -19,11 +19,18 @@ final class PartialFailure {
      * @param leftover a description of the remaining state and the remedy
      */
     static StorageException failure(Throwable failure, String leftover) {
-        ErrorCode code = failure instanceof StorageException known ? known.code() : ErrorCode.IO;
-        return new StorageException(code, reason(failure) + "; " + leftover, failure);
+        return new StorageException(of(failure).code(), reason(failure) + "; " + leftover, failure);
     }
 
-    private static String reason(Throwable failure) {
+    /** Returns a failure of any type as the error to report. */
+    static StorageException of(Throwable failure) {
+        return failure instanceof StorageException known
+                ? known
+                : new StorageException(ErrorCode.IO, reason(failure), failure);
+    }
+
+    /** Describes a failure of any type. */
+    static String reason(Throwable failure) {
         if (failure instanceof StorageException) {
             return String.valueOf(failure.getMessage());
         }

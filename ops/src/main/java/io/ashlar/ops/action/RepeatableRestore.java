@@ -1,61 +1,83 @@
 package io.ashlar.ops.action;
 
+import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.ops.report.RestoreReport;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
 /**
- * A restore that can be run again after its process has died at any point. A label marks the new
- * volume from its creation until the restore is complete, so that a later attempt recognizes it.
+ * A restore that can be run again after its process has died at any point, with the same result. A
+ * label marks a new volume from its creation until the restore is complete, so that a later attempt
+ * recognizes it.
  */
 public final class RepeatableRestore {
 
     static final String RESTORING = "ashlar.io/restoring";
     static final String RESTORED_BY = "ashlar.io/restored-by";
 
-    /** The snapshot also protects what anyone wrote to a partly restored volume. */
+    /**
+     * The snapshot also protects what anyone wrote to the new volume before its restore was
+     * recorded.
+     */
     private static final OverwritePolicy GUARDED = new OverwritePolicy(false, true);
 
     private final ClusterAccess cluster;
     private final BackupRestore restore;
-    private final String id;
+    private final RewriteRequest request;
 
-    /** All attempts at one restore have the same {@code id}. */
-    public RepeatableRestore(ClusterAccess cluster, BackupRestore restore, UUID id) {
+    /** All attempts at one restore have the same request. */
+    public RepeatableRestore(ClusterAccess cluster, BackupRestore restore, RewriteRequest request) {
         this.cluster = cluster;
         this.restore = restore;
-        this.id = id.toString();
+        this.request = request;
     }
 
     /** Restores to a volume, and returns the snapshot that keeps its earlier content, if any. */
     public Optional<String> run(String name, boolean overwrite, VolumePolicy policy) {
-        Map<String, String> before = labels(name);
-        if (id.equals(before.get(RESTORED_BY))) {
-            return Optional.empty();
+        String id = request.id().toString();
+        Optional<VolumeRow> existing = cluster.findVolume(name);
+        Map<String, String> labels = existing.map(VolumeRow::labels).orElse(Map.of());
+        Optional<String> kept;
+        if (id.equals(labels.get(RESTORED_BY))
+                || existing.filter(volume ->
+                                new VolumeRewrite(cluster, volume, _ -> {}).hasEnded(request.id()))
+                        .isPresent()) {
+            restore.releaseHold(request.id());
+            kept =
+                    request.keptSnapshot(RewriteSource.Kind.RESTORE, cluster.volume(name))
+                            .map(SnapshotName::toString);
+        } else {
+            boolean mayOverwrite = overwrite || id.equals(labels.get(RESTORING));
+            kept =
+                    restore.toVolume(
+                                    name,
+                                    request,
+                                    Optional.of(GUARDED).filter(_ -> mayOverwrite),
+                                    policy,
+                                    Optional.empty(),
+                                    Map.of(RESTORING, id))
+                            .transfer()
+                            .before();
         }
-        boolean mayOverwrite = overwrite || id.equals(before.get(RESTORING));
-        RestoreReport report =
-                restore.toVolume(
-                        name,
-                        Optional.of(GUARDED).filter(_ -> mayOverwrite),
-                        policy,
-                        Optional.empty(),
-                        Map.of(RESTORING, id));
-        if (labels(name).containsKey(RESTORING)) {
-            cluster.submit(
-                    new Command.SetLabels(name, Map.of(RESTORED_BY, id), Set.of(RESTORING)),
-                    Answer.Volume.class);
-        }
-        return report.transfer().before();
+        markRestored(cluster, name, request.id());
+        return kept;
     }
 
-    private Map<String, String> labels(String name) {
-        return cluster.findVolume(name).map(VolumeRow::labels).orElse(Map.of());
+    /** Replaces the label of a new volume whose restore is complete. */
+    static void markRestored(ClusterAccess cluster, String name, UUID id) {
+        if (cluster.findVolume(name)
+                .filter(volume -> volume.labels().containsKey(RESTORING))
+                .isPresent()) {
+            cluster.submit(
+                    new Command.SetLabels(
+                            name, Map.of(RESTORED_BY, id.toString()), Set.of(RESTORING)),
+                    Answer.Volume.class);
+        }
     }
 }

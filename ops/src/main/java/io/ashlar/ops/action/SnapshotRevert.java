@@ -1,15 +1,20 @@
 package io.ashlar.ops.action;
 
 import io.ashlar.common.id.SnapshotName;
-import io.ashlar.ops.attach.BulkClient;
-import io.ashlar.ops.backup.Reversion;
+import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.RewriteSource;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.backup.ExtentBytes;
+import io.ashlar.ops.backup.SnapshotCopy;
 import io.ashlar.ops.backup.SnapshotSource;
 import io.ashlar.ops.report.RevertReport;
+import io.ashlar.ops.report.UndoReport;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Reverts a volume to one of its snapshots, and keeps a snapshot of its old content. */
 public final class SnapshotRevert {
+
     private final ClusterAccess cluster;
     private final Consumer<String> warnings;
 
@@ -18,25 +23,94 @@ public final class SnapshotRevert {
         this.warnings = warnings;
     }
 
-    /** Reverts the volume. With {@code force}, it does not wait for clients to detach. */
-    public RevertReport run(SnapshotName name, boolean force) {
-        VolumeExports snapshots = new VolumeExports(cluster);
-        SnapshotSource before = snapshots.source(name.toString());
-        OverwriteGuard guard =
-                new OverwriteGuard(
+    /** Reverts the volume. With {@code force}, it disconnects attached clients. */
+    public RevertReport run(SnapshotName name, RewriteRequest request, boolean force) {
+        SnapshotSource wanted = new VolumeExports(cluster).source(name.toString());
+        VolumeRewrite rewrite =
+                new VolumeRewrite(
                         cluster,
-                        cluster.volume(name.volume(), before.snapshot().volume()).volume(),
+                        cluster.volume(name.volume(), wanted.snapshot().volume()).volume(),
                         warnings);
-        guard.requireUnpublished();
-        if (!force) {
-            guard.awaitUnused();
+        if (rewrite.hasEnded(request.id())) {
+            return earlierResult(wanted, request);
         }
-        SnapshotName saved = guard.keepSnapshot("revert");
-        try (BulkClient volume = snapshots.attach(name.volume(), before.snapshot().volume())) {
-            long bytes = Reversion.run(snapshots.source(saved.toString()), before, volume);
-            return new RevertReport(name.toString(), bytes, saved.toString());
-        } catch (RuntimeException | OutOfMemoryError e) {
-            throw guard.partial(e, "reverted", Optional.of(saved));
+        Optional<UndoReport> undone = rewrite.undoTo(name);
+        if (undone.isPresent()) {
+            return new RevertReport(name.toString(), undone.get().bytes(), name.toString());
+        }
+        return report(
+                wanted,
+                rewrite.run(new Content(wanted), request, new OverwritePolicy(force, true)));
+    }
+
+    /** Finishes an interrupted revert of this volume. */
+    public RevertReport finish(VolumeRewrite rewrite, RewriteRow row, boolean force) {
+        SnapshotSource wanted =
+                new VolumeExports(cluster).source(rewrite.volumeName() + "@" + row.source().name());
+        return report(wanted, rewrite.finish(row, new Content(wanted), force));
+    }
+
+    private RevertReport earlierResult(SnapshotSource wanted, RewriteRequest request) {
+        Optional<SnapshotName> kept =
+                request.keptSnapshot(RewriteSource.Kind.REVERT, wanted.volume());
+        long[] bytes = {0};
+        kept.ifPresent(previous ->
+                SnapshotCopy.changes(wanted, new VolumeExports(cluster).source(previous.toString()))
+                        .each(run -> bytes[0] += run.length()));
+        return report(wanted, new VolumeRewrite.Result(bytes[0], kept));
+    }
+
+    private static RevertReport report(SnapshotSource wanted, VolumeRewrite.Result result) {
+        return new RevertReport(
+                wanted.name(),
+                result.bytes(),
+                result.previous().map(SnapshotName::toString).orElse(""));
+    }
+
+    /**
+     * A snapshot of the volume itself, of which only the blocks that have changed since are
+     * written.
+     */
+    private record Content(SnapshotSource wanted) implements RewriteContent {
+
+        @Override
+        public RewriteSource source() {
+            return RewriteSource.ofSnapshot(wanted.snapshot());
+        }
+
+        /** A snapshot has the volume's own redundancy, so it is not read in advance. */
+        @Override
+        public void check() {}
+
+        @Override
+        public ExtentBytes space(VolumeRow volume, Optional<SnapshotSource> previous) {
+            ExtentBytes all =
+                    ExtentBytes.ofData(volume, SnapshotCopy.allocated(wanted, volume.sizeBytes()));
+            if (previous.isEmpty()) {
+                return all;
+            }
+            ExtentBytes changed = new ExtentBytes(volume);
+            ExtentBytes toUndo = new ExtentBytes(volume);
+            SnapshotCopy.changes(wanted, previous.get())
+                    .each(run -> {
+                        changed.add(run.offset(), run.length());
+                        toUndo.add(run.offset(), run.data() ? run.length() : 0);
+                    });
+            return changed.combine(all, Math::min).combine(toUndo, Math::max);
+        }
+
+        @Override
+        public long write(RewriteTarget target, Optional<SnapshotSource> previous, Start start) {
+            if (start == Start.REPLACED || previous.isEmpty()) {
+                long size = target.volume().sizeBytes();
+                target.discard(size);
+                return SnapshotCopy.copy(wanted, SnapshotCopy.allocated(wanted, size), target);
+            }
+            SnapshotCopy.Ranges changes = SnapshotCopy.changes(wanted, previous.get());
+            if (start == Start.RESUMED) {
+                target.discard(changes);
+            }
+            return SnapshotCopy.copy(wanted, changes, target);
         }
     }
 }

@@ -41,7 +41,7 @@ public final class VolumeDeletion {
      * @throws StorageException {@code IN_USE} if clients stay attached
      */
     public Answer.Done run(DeleteVolume command) {
-        return Answers.expect(submit(command), Answer.Done.class);
+        return Heartbeats.outwait(() -> Answers.expect(submit(command), Answer.Done.class));
     }
 
     /** Retries while the volume is in use, and returns the last answer. */

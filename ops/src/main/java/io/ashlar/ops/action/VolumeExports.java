@@ -9,6 +9,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.attach.Addresses;
 import io.ashlar.ops.attach.BulkClient;
@@ -60,15 +61,21 @@ public final class VolumeExports {
         return new SnapshotSource(view, row, export(view, volume + "@" + row.name(), same));
     }
 
-    /** Attaches to a volume, preferably at its coordinator. */
-    BulkClient attach(String volume, VolumeId id) {
-        VolumeView view = cluster.volume(volume, id);
-        Predicate<VolumeView> same = now -> now.volume().id().equals(view.volume().id());
-        BulkClient client = BulkClient.attach(export(view, volume, same), List.of());
+    /** Describes an export of a volume, preferably at its coordinator. */
+    BulkExport export(VolumeRow volume, String name) {
+        return export(
+                cluster.volume(volume.name(), volume.id()),
+                name,
+                now -> now.volume().id().equals(volume.id()));
+    }
+
+    /** Attaches to a volume for writing. */
+    BulkClient attach(BulkExport export, VolumeId id) {
+        BulkClient client = BulkClient.attach(export, List.of());
         try {
             // Check for lost writes only after attaching, which may cause the takeover that records
             // them.
-            Query read = new Query.ReadVolume(view.volume().id());
+            Query read = new Query.ReadVolume(id);
             if (cluster.ask(read, Answer.Volume.class).view().extents().stream()
                     .anyMatch(ExtentRow::lossUntold)) {
                 client.writeThrough();

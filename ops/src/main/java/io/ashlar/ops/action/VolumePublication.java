@@ -11,6 +11,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Publications.Publication;
+import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeView;
@@ -83,7 +84,9 @@ public final class VolumePublication {
     private List<NbdExportReport> nodes(VolumeView view) {
         List<Publication> rows =
                 view.volume().publications().rows().stream()
-                        .filter(row -> !Publications.isHost(row.node()))
+                        .filter(row ->
+                                !Publications.isHost(row.node())
+                                        && !row.node().equals(RewriteRow.NODE))
                         .toList();
         List<HostPort> addresses = rows.isEmpty() ? List.of() : Addresses.of(view, servers());
         return rows.stream().map(row -> export(row, addresses)).toList();

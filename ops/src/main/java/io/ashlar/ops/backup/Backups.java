@@ -7,6 +7,7 @@ import io.ashlar.common.id.ObjectNames;
 import io.ashlar.common.objects.Compression;
 import io.ashlar.common.objects.ObjectStore;
 import io.ashlar.common.objects.ObjectStores;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.attach.BulkClient;
 import java.net.URI;
 import java.nio.file.Path;
@@ -307,6 +308,11 @@ public final class Backups implements AutoCloseable {
             volume.zero(0, volume.bytes());
         }
         restoreTo(backup, RestoreTarget.of(volume), false, progress);
+    }
+
+    /** Returns how much data a restore of a backup writes to each extent of a volume. */
+    public ExtentBytes sizeIn(VolumeRow volume, Backup backup) {
+        return BackupSize.of(store(backup.volume()), backup, volume);
     }
 
     /**

@@ -100,8 +100,13 @@ public final class SnapshotSource {
 
     /** Reports the allocated ranges in order. All other bytes are zeros. */
     void data(long from, long end, Consumer<Changed> use) {
+        data(export, from, end, use);
+    }
+
+    static void data(BulkExport export, long from, long end, Consumer<Changed> use) {
         Joined joined = new Joined(use);
         survey(
+                export,
                 from,
                 end,
                 ALLOCATION,
@@ -132,6 +137,7 @@ public final class SnapshotSource {
                 first += SnapshotMark.MOST_NAMED) {
             SnapshotMark part = since.part(first, SnapshotMark.MOST_NAMED);
             survey(
+                    export,
                     Math.max(from, first * extentBytes),
                     Math.min(snapshot.sizeBytes(), (first + SnapshotMark.MOST_NAMED) * extentBytes),
                     SINCE + part,
@@ -192,7 +198,8 @@ public final class SnapshotSource {
         void run(long at, BulkClient.Run run);
     }
 
-    private void survey(long from, long end, String context, Visitor visitor) {
+    private static void survey(
+            BulkExport export, long from, long end, String context, Visitor visitor) {
         try (BulkClient client = BulkClient.attach(export, List.of(context));
                 Ahead<Runnable> windows = new Ahead<>(WINDOWS, Runnable::run)) {
             for (long at = from; at < end; at += WINDOW_BYTES) {

@@ -11,6 +11,7 @@ import io.ashlar.ops.action.BackupChecks;
 import io.ashlar.ops.action.BackupCreation;
 import io.ashlar.ops.action.BackupRestore;
 import io.ashlar.ops.action.Progress;
+import io.ashlar.ops.action.RewriteRequest;
 import io.ashlar.ops.action.VolumeCreation;
 import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.Backups;
@@ -113,7 +114,12 @@ final class BackupCommands {
 
     private BackupCreation creation(StoreOptions store) {
         return new BackupCreation(
-                session, store.location(), this::progress, warnings, err::println);
+                session,
+                UUID.randomUUID(),
+                store.location(),
+                this::progress,
+                warnings,
+                err::println);
     }
 
     @Command(
@@ -236,6 +242,7 @@ final class BackupCommands {
                     BackupRestore restore =
                             new BackupRestore(
                                     session,
+                                    store.access(),
                                     backups,
                                     backup,
                                     skipUnreadable,
@@ -246,20 +253,22 @@ final class BackupCommands {
                             ? restore.toFile(toFile.get(), overwrite)
                             : restore.toVolume(
                                     to.orElse(backup.volume()),
+                                    RewriteRequest.once(),
                                     Optional.of(guards.policy()).filter(_ -> overwrite),
                                     policy,
                                     blockSize,
                                     Map.of());
                 },
-                report ->
-                        Optional.of(
-                                        report.skipped().stream()
-                                                .mapToLong(RestoreReport.Range::length)
-                                                .sum())
-                                .filter(bytes -> bytes > 0)
-                                .map(bytes ->
-                                        "%s of the backup could not be read and were restored as zeros; all else was restored"
-                                                .formatted(new ByteSize(bytes))));
+                BackupCommands::damage);
+    }
+
+    /** Describes the data that a restore has skipped, if any. */
+    static Optional<String> damage(RestoreReport report) {
+        return Optional.of(report.skipped().stream().mapToLong(RestoreReport.Range::length).sum())
+                .filter(bytes -> bytes > 0)
+                .map(bytes ->
+                        "%s of the backup could not be read and were restored as zeros; all else was restored"
+                                .formatted(new ByteSize(bytes)));
     }
 
     @Command(

@@ -8,7 +8,7 @@ final class OverwriteOptions {
     @Option(
             names = "--force",
             description =
-                    "Overwrites the volume even while clients are attached. A mounted file system will be corrupted.")
+                    "Overwrites the volume even while clients are attached. They are disconnected, and a mounted file system will be corrupted.")
     private boolean force;
 
     @Option(

@@ -8,7 +8,6 @@ import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command.DeleteSnapshot;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query.ShowVolume;
 import io.ashlar.metadata.api.SnapshotPages;
@@ -17,7 +16,9 @@ import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.Answers;
 import io.ashlar.ops.action.DeletedSnapshots;
+import io.ashlar.ops.action.RewriteRequest;
 import io.ashlar.ops.action.SnapshotCreation;
+import io.ashlar.ops.action.SnapshotDeletion;
 import io.ashlar.ops.action.SnapshotDiff;
 import io.ashlar.ops.action.SnapshotRevert;
 import io.ashlar.ops.action.SnapshotSchedules;
@@ -276,7 +277,7 @@ final class SnapshotCommands {
             @Option(
                             names = "--force",
                             description =
-                                    "Reverts the volume even while clients are attached. A mounted file"
+                                    "Reverts the volume even while clients are attached. They are disconnected, and a mounted file"
                                             + " system will be corrupted.")
                     boolean force) {
         if (!yes
@@ -286,7 +287,8 @@ final class SnapshotCommands {
                     ErrorCode.INVALID,
                     "volume '" + name.volume() + "' was not reverted: the answer was not yes");
         }
-        session.print(new SnapshotRevert(session, warnings).run(name, force));
+        session.print(
+                new SnapshotRevert(session, warnings).run(name, RewriteRequest.once(), force));
         warnings.succeeded();
     }
 
@@ -303,7 +305,7 @@ final class SnapshotCommands {
                     ErrorCode.INVALID,
                     "snapshot '" + name + "' was not deleted: the answer was not yes");
         }
-        session.submit(new DeleteSnapshot(name.volume(), name.snapshot()), Answer.Done.class);
+        new SnapshotDeletion(session).run(name);
         session.print(new DoneReport("deleted", name.toString()));
     }
 }

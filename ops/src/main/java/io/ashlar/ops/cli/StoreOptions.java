@@ -32,8 +32,12 @@ final class StoreOptions {
         return key;
     }
 
+    BackupStoreAccess access() {
+        return new BackupStoreAccess(location, key);
+    }
+
     /** Opens the store, runs {@code work} and closes the store. */
     <R> R use(Consumer<String> warnings, Function<Backups, R> work) {
-        return new BackupStoreAccess(location, key).use(warnings, work);
+        return access().use(warnings, work);
     }
 }

@@ -48,6 +48,8 @@ final class Subcommands {
                         ScheduledBackupCommands.addTo(
                                 new BackupCommands(session, err, Confirmation.onTerminal()),
                                 session));
+        all.put("rewrite", () -> new RewriteCommands(session, err));
+        all.put("hold", () -> new HoldCommands(session));
         all.put("bench", () -> new BenchCommand(session, err));
         all.put("attach", () -> new AttachCommand(session));
         all.put("detach", () -> new DetachCommand(session));

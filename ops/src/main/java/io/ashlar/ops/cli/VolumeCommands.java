@@ -24,7 +24,6 @@ import io.ashlar.ops.action.ClientReconnect;
 import io.ashlar.ops.action.DeletedSnapshots;
 import io.ashlar.ops.action.KeyRewrap;
 import io.ashlar.ops.action.MetadataRequests;
-import io.ashlar.ops.action.OverwriteGuard;
 import io.ashlar.ops.action.PolicyChange;
 import io.ashlar.ops.action.VolumeCreation;
 import io.ashlar.ops.action.VolumeDeletion;
@@ -36,6 +35,7 @@ import io.ashlar.ops.action.VolumeOverride;
 import io.ashlar.ops.action.VolumePolicyChange;
 import io.ashlar.ops.action.VolumePublication;
 import io.ashlar.ops.action.VolumeRename;
+import io.ashlar.ops.action.VolumeRewrite;
 import io.ashlar.ops.cli.image.ImageTransfer;
 import io.ashlar.ops.cli.session.CopyProgress;
 import io.ashlar.ops.cli.session.OutputFormat;
@@ -502,8 +502,7 @@ final class VolumeCommands {
                         .importFrom(
                                 file,
                                 format,
-                                new OverwriteGuard(
-                                        session, session.volume(name).volume(), warnings),
+                                new VolumeRewrite(session, session.volume(name).volume(), warnings),
                                 options.policy()));
         warnings.succeeded();
     }

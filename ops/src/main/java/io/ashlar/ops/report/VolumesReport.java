@@ -1,8 +1,10 @@
 package io.ashlar.ops.report;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeState;
@@ -44,6 +46,23 @@ public record VolumesReport(List<Volume> volumes, Optional<String> next) impleme
             Optional<Integer> mirrorsReachable,
             Map<String, String> labels,
             List<String> formerNames) {
+
+        /** Describes the volume's revert, restore or import, if one has not ended. */
+        @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+        public Optional<String> rewrite() {
+            return Optional.ofNullable(labels.get(RewriteRow.LABEL));
+        }
+
+        private String healthText() {
+            String mirrorState =
+                    health.equals("degraded")
+                            ? "degraded " + mirrorsReachable.orElse(0) + "/" + mirrors
+                            : health;
+            if (rewrite().isEmpty()) {
+                return mirrorState;
+            }
+            return health.equals("healthy") ? "rewriting" : mirrorState + ", rewriting";
+        }
 
         /** Creates a volume without labels or former names. */
         public Volume(
@@ -133,9 +152,7 @@ public record VolumesReport(List<Volume> volumes, Optional<String> next) impleme
                         v.mirrors,
                         v.coordinator.orElse(""),
                         v.epoch,
-                        v.health.equals("degraded")
-                                ? "degraded " + v.mirrorsReachable.orElse(0) + "/" + v.mirrors
-                                : v.health);
+                        v.healthText());
             }
             return table.take();
         }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Runs an external program and captures its output, with standard error merged in. */
 public final class Tool {
@@ -62,11 +63,46 @@ public final class Tool {
      * @return the whole output
      */
     public String run(Consumer<String> onLine, String... arguments) {
-        Ended ended = end(onLine, arguments);
+        Ended ended =
+                end(
+                        line -> {
+                            onLine.accept(line);
+                            return true;
+                        },
+                        arguments);
         if (ended.code != 0) {
             throw ended.failure(program);
         }
         return ended.output;
+    }
+
+    /**
+     * Runs a program whose output has one JSON object in each line, as an element of an array of
+     * any length.
+     */
+    public void jsonLines(Consumer<JsonNode> use, String... arguments) {
+        Ended ended =
+                end(
+                        line -> {
+                            if (!line.startsWith("{") && !line.startsWith("[{")) {
+                                return true;
+                            }
+                            try {
+                                use.accept(
+                                        JSON.readTree(
+                                                line.substring(
+                                                        line.indexOf('{'),
+                                                        line.lastIndexOf('}') + 1)));
+                            } catch (JsonProcessingException e) {
+                                throw new StorageException(
+                                        ErrorCode.IO, program + " printed no JSON: " + line, e);
+                            }
+                            return false;
+                        },
+                        arguments);
+        if (ended.code != 0) {
+            throw ended.failure(program);
+        }
     }
 
     /** Runs the program, requires exit code 0, and returns its output. */
@@ -76,12 +112,12 @@ public final class Tool {
 
     /** Runs the program and returns its result, whatever the exit code. */
     public Ended end(String... arguments) {
-        return end(_ -> {}, arguments);
+        return end(_ -> true, arguments);
     }
 
     /** Runs the program as a test: exit code 0 means true, 1 means false, and others throw. */
     public boolean says(String... arguments) {
-        Ended ended = end(_ -> {}, arguments);
+        Ended ended = end(_ -> true, arguments);
         if (ended.code > 1) {
             throw ended.failure(program);
         }
@@ -98,7 +134,8 @@ public final class Tool {
         }
     }
 
-    private Ended end(Consumer<String> onLine, String... arguments) {
+    /** {@code onLine} receives each line, and returns whether the result is to keep it. */
+    private Ended end(Predicate<String> onLine, String... arguments) {
         List<String> command = new ArrayList<>(List.of(program));
         command.addAll(Arrays.asList(arguments));
         try {
@@ -119,18 +156,19 @@ public final class Tool {
         }
     }
 
-    private static String read(Reader from, Consumer<String> onLine) throws IOException {
+    private static String read(Reader from, Predicate<String> onLine) throws IOException {
         StringBuilder all = new StringBuilder();
         StringBuilder line = new StringBuilder();
         for (int c = from.read(); c >= 0; c = from.read()) {
             if (c == '\r' || c == '\n') {
-                onLine.accept(line.toString());
+                if (onLine.test(line.toString())) {
+                    all.append(line).append((char) c);
+                }
                 line.setLength(0);
             } else {
                 line.append((char) c);
             }
-            all.append((char) c);
         }
-        return all.toString();
+        return all.append(line).toString();
     }
 }

@@ -63,6 +63,9 @@ class AccessTest {
             deleteBackup PVA
             verifyBackup PVA
             restoreBackup PVA {'to':'a-new'}
+            getRewrite pvPVA
+            finishRewrite PVA
+            undoRewrite PVA
             listSnapshotSchedules pvPVA
             scheduleSnapshots PVA {'volumes':['VOLUME'],'period':'1h','keep':1}
             unscheduleSnapshots PVA
@@ -195,7 +198,7 @@ class AccessTest {
                         .filter(probe -> probe.allowed.contains("P"))
                         .filter(probe -> !probe.on("x").equals(probe.on("y")))
                         .toList();
-        assertEquals(27, naming.size());
+        assertEquals(30, naming.size());
         for (Probe probe : naming) {
             ApiClient.Reply reply = tenant.send(probe.on("b-secret"));
             reply.expectProblem(403, "DENIED", "start with 'a-'");

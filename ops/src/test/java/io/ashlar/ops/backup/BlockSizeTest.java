@@ -19,8 +19,10 @@ import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.BackupRestore;
+import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.action.OverwritePolicy;
+import io.ashlar.ops.action.RewriteRequest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,6 +84,7 @@ class BlockSizeTest {
         BackupRestore restore =
                 new BackupRestore(
                         cluster,
+                        new BackupStoreAccess("/store", Optional.empty()),
                         model.backups(),
                         model.find("monday"),
                         false,
@@ -91,7 +94,14 @@ class BlockSizeTest {
         Optional<OverwritePolicy> overwrite = Optional.of(new OverwritePolicy(true, false));
         return assertThrows(
                 StorageException.class,
-                () -> restore.toVolume("db", overwrite, POLICY, blockSize, Map.of()));
+                () ->
+                        restore.toVolume(
+                                "db",
+                                RewriteRequest.once(),
+                                overwrite,
+                                POLICY,
+                                blockSize,
+                                Map.of()));
     }
 
     @Test

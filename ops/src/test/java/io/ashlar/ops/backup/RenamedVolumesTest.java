@@ -15,8 +15,10 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.ops.action.Answers;
 import io.ashlar.ops.action.BackupRestore;
+import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.action.OverwritePolicy;
+import io.ashlar.ops.action.RewriteRequest;
 import io.ashlar.ops.runner.TestCatalog;
 import java.util.Map;
 import java.util.Optional;
@@ -119,6 +121,7 @@ class RenamedVolumesTest {
         BackupRestore restore =
                 new BackupRestore(
                         cluster,
+                        new BackupStoreAccess("/store", Optional.empty()),
                         model.backups(),
                         model.find("monday"),
                         false,
@@ -133,6 +136,7 @@ class RenamedVolumesTest {
                         () ->
                                 restore.toVolume(
                                         name,
+                                        RewriteRequest.once(),
                                         unguarded,
                                         new VolumePolicy(1, 1),
                                         Optional.empty(),

@@ -31,6 +31,9 @@ import java.util.stream.Stream;
 /** The routes that make, list, verify, restore and delete backups in the configured stores. */
 final class BackupRoutes {
 
+    /** The only operation whose job may create its volume. */
+    static final String RESTORE = "restoreBackup";
+
     private static final String ALL = "/v1/backup-stores/{store}/volumes/{volume}/backups";
     private static final String ONE = ALL + "/{backup}";
 
@@ -156,7 +159,7 @@ final class BackupRoutes {
                         .answers(202, Job.class, this::verify),
                 Route.of(
                                 "POST " + ONE + "/restore",
-                                "restoreBackup",
+                                RESTORE,
                                 CHANGE_VOLUMES,
                                 "Writes a backup to a new volume, or over an existing one.")
                         .answers(202, Restore.class, Job.class, this::restore));
@@ -212,7 +215,12 @@ final class BackupRoutes {
                 (job, backups) -> {
                     BackupCreation creation =
                             new BackupCreation(
-                                    job.cluster(), location, () -> job, job::warn, job::warn);
+                                    job.cluster(),
+                                    job.id(),
+                                    location,
+                                    () -> job,
+                                    job::warn,
+                                    job::warn);
                     String name =
                             Backups.nameAt(job.createdAt())
                                     + "-"
@@ -290,6 +298,7 @@ final class BackupRoutes {
                     BackupRestore restore =
                             new BackupRestore(
                                     job.cluster(),
+                                    store(call),
                                     backups,
                                     backup,
                                     false,
@@ -297,7 +306,7 @@ final class BackupRoutes {
                                     job::warn,
                                     job::warn);
                     Optional<String> kept =
-                            new RepeatableRestore(job.cluster(), restore, job.id())
+                            new RepeatableRestore(job.cluster(), restore, job.rewriteRequest())
                                     .run(
                                             to,
                                             wanted.overwrite.orElse(false),

@@ -93,7 +93,8 @@ public final class JobRunner implements AutoCloseable {
                             key.fingerprint(),
                             call.operationId(),
                             volume,
-                            UUID.randomUUID());
+                            UUID.randomUUID(),
+                            call.operationId().equals(BackupRoutes.RESTORE));
             long requestedAt = System.nanoTime();
             Answer.Operations answer =
                     call.clusterWithoutKey().submit(command, Answer.Operations.class);

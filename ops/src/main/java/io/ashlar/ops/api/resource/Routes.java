@@ -25,6 +25,7 @@ public final class Routes {
         routes.put("snapshots", new SnapshotRoutes(jobs).routes());
         routes.put("publications", PublicationRoutes.routes());
         routes.put("backups", new BackupRoutes(settings, jobs).routes());
+        routes.put("rewrites", new RewriteRoutes(settings, jobs).routes());
         routes.put("schedules", new ScheduleRoutes(settings, jobs).routes());
         routes.put("servers", new ServerRoutes(jobs, peers).routes());
         routes.put("events", EventRoutes.routes());

@@ -9,6 +9,7 @@ import io.ashlar.metadata.model.OperationAttempt;
 import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.ops.action.Answers;
 import io.ashlar.ops.action.Progress;
+import io.ashlar.ops.action.RewriteRequest;
 import io.ashlar.ops.api.route.Bodies;
 import io.ashlar.ops.api.route.TokenClient;
 import java.time.Duration;
@@ -73,6 +74,11 @@ final class RunningJob implements Progress {
     /** The start of the job's first attempt. */
     Instant createdAt() {
         return Instant.ofEpochMilli(row.createdAtMillis());
+    }
+
+    /** The request of the rewrite that this job makes, which is the same in all attempts. */
+    RewriteRequest rewriteRequest() {
+        return RewriteRequest.ofJob(id(), createdAt());
     }
 
     /** The number of this attempt, from 1. An earlier one may have done all or part of the work. */

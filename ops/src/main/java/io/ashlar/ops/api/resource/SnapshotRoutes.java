@@ -182,7 +182,8 @@ final class SnapshotRoutes {
                 name.volume(),
                 job -> {
                     RevertReport done =
-                            new SnapshotRevert(job.cluster(), job::warn).run(name, false);
+                            new SnapshotRevert(job.cluster(), job::warn)
+                                    .run(name, job.rewriteRequest(), false);
                     return JobResult.overwritten(done.bytes(), Optional.of(done.before()));
                 });
     }

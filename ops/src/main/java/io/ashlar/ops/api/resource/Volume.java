@@ -1,6 +1,7 @@
 package io.ashlar.ops.api.resource;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
@@ -24,7 +25,10 @@ record Volume(
                 Optional<String> coordinator,
         @JsonPropertyDescription(
                         "`healthy`, `degraded` or `unavailable`. Absent in the answer to a change.")
-                Optional<String> health)
+                Optional<String> health,
+        @JsonPropertyDescription(
+                        "Describes its revert, restore or import, if one has not ended. It cannot be used until then.")
+                Optional<String> rewrite)
         implements Located {
 
     static Volume of(VolumeView view) {
@@ -43,7 +47,8 @@ record Volume(
                 row.origin().isPresent(),
                 row.lease().holder().map(holder -> holder.server().name()),
                 health.map(known ->
-                        known.state(row.policy().mirrors()).name().toLowerCase(Locale.ROOT)));
+                        known.state(row.policy().mirrors()).name().toLowerCase(Locale.ROOT)),
+                RewriteRow.describe(row));
     }
 
     @Override

@@ -1,11 +1,15 @@
 package io.ashlar.ops.cli.image;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.common.block.Blocks;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.ops.backup.SnapshotSource;
 import io.ashlar.ops.tool.Tool;
+import java.io.BufferedInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * A disk image, as inspected by qemu-img.
@@ -28,7 +33,7 @@ import java.util.Set;
 record DiskImage(Path file, String format, long bytes) {
 
     private static final String RAW = "raw";
-    private static final int SECTOR = 512;
+    static final int SECTOR = 512;
 
     /** An exit code of {@code qemu-img check}. */
     private static final int CHECK_FOUND_CORRUPTION = 2;
@@ -131,8 +136,7 @@ record DiskImage(Path file, String format, long bytes) {
         if (checked.code() == CHECK_FOUND_CORRUPTION) {
             throw new StorageException(
                     ErrorCode.CORRUPT,
-                    "%s is damaged or truncated, and the volume is unchanged: see 'qemu-img check'"
-                            .formatted(file));
+                    "%s is damaged or truncated, see 'qemu-img check'".formatted(file));
         }
         qemuImg.run(
                 "convert",
@@ -142,6 +146,43 @@ record DiskImage(Path file, String format, long bytes) {
                 file.toString(),
                 "--target-image-opts",
                 "driver=null-co,size=" + Math.ceilDiv(bytes, SECTOR) * SECTOR);
+    }
+
+    /** Reports the ranges that the image's format does not know to be zeros. */
+    void allocated(Tool qemuImg, Consumer<SnapshotSource.Changed> use) {
+        qemuImg.jsonLines(
+                range ->
+                        use.accept(
+                                new SnapshotSource.Changed(
+                                        range.get("start").asLong(),
+                                        range.get("length").asLong(),
+                                        !range.get("zero").asBoolean())),
+                "map",
+                "--output=json",
+                "-f",
+                format,
+                file.toString());
+    }
+
+    boolean isRawFile() {
+        return format.equals(RAW) && file.isAbsolute();
+    }
+
+    /** Reads a raw file, and reports the blocks that are not zeros. */
+    void nonZero(Consumer<SnapshotSource.Changed> use) {
+        byte[] zeros = new byte[Blocks.SIZE];
+        byte[] block = new byte[Blocks.SIZE];
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(file), 1 << 20)) {
+            for (long at = 0; at < bytes; at += Blocks.SIZE) {
+                int count = in.readNBytes(block, 0, Blocks.SIZE);
+                if (!Arrays.equals(block, 0, count, zeros, 0, count)) {
+                    use.accept(new SnapshotSource.Changed(at, Blocks.SIZE, true));
+                }
+            }
+        } catch (IOException e) {
+            throw new StorageException(
+                    ErrorCode.IO, "cannot read " + file + ": " + Reason.of(e), e);
+        }
     }
 
     /**

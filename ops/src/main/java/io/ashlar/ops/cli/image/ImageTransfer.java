@@ -4,11 +4,14 @@ import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
+import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.action.OverwriteGuard;
 import io.ashlar.ops.action.OverwritePolicy;
 import io.ashlar.ops.action.Progress;
+import io.ashlar.ops.action.RewriteContent;
+import io.ashlar.ops.action.RewriteRequest;
+import io.ashlar.ops.action.VolumeRewrite;
 import io.ashlar.ops.attach.Addresses;
 import io.ashlar.ops.cli.session.ProgressLine;
 import io.ashlar.ops.report.TransferReport;
@@ -17,6 +20,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.DoubleConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Imports and exports disk images by running qemu-img against a volume's NBD export. */
@@ -61,8 +66,29 @@ public final class ImageTransfer {
     public TransferReport importFrom(
             Path file,
             Optional<String> givenFormat,
-            OverwriteGuard guard,
+            VolumeRewrite rewrite,
             OverwritePolicy options) {
+        return importFrom(
+                file, givenFormat, content -> rewrite.run(content, RewriteRequest.once(), options));
+    }
+
+    /** Finishes an interrupted import. */
+    public TransferReport finish(VolumeRewrite rewrite, RewriteRow row, boolean force) {
+        if (!row.source().name().startsWith("/")) {
+            throw new StorageException(
+                    ErrorCode.NOT_FOUND,
+                    "the address of a remote image is not recorded: repeat the import command");
+        }
+        return importFrom(
+                Path.of(row.source().name()),
+                Optional.of(ImageContent.format(row.source())),
+                content -> rewrite.finish(row, content, force));
+    }
+
+    private TransferReport importFrom(
+            Path file,
+            Optional<String> givenFormat,
+            Function<RewriteContent, VolumeRewrite.Result> rewrite) {
         DiskImage image = DiskImage.of(QEMU_IMG, file, givenFormat);
         long capacity = view.volume().sizeBytes();
         if (!image.fits(QEMU_IMG, capacity)) {
@@ -76,19 +102,11 @@ public final class ImageTransfer {
                                     view.volume().name(),
                                     new ByteSize(capacity)));
         }
-        List<String> operands = new ArrayList<>(List.of("-n", "-O", "raw"));
-        operands.addAll(image.upTo(capacity));
-        operands.add(uri);
-        long bytes = Math.min(image.bytes(), capacity);
-        Optional<SnapshotName> saved =
-                guard.prepare("import", options, () -> image.check(QEMU_IMG));
         long startNanos = System.nanoTime();
-        try {
-            copy(bytes, operands);
-        } catch (StorageException e) {
-            throw guard.partial(e, "imported", saved);
-        }
-        return report("imported", file, image.format(), bytes, startNanos, saved);
+        VolumeRewrite.Result result =
+                rewrite.apply(new ImageContent(QEMU_IMG, image, capacity, this::copy));
+        return report(
+                "imported", file, image.format(), result.bytes(), startNanos, result.previous());
     }
 
     /**
@@ -97,14 +115,22 @@ public final class ImageTransfer {
      */
     public TransferReport exportTo(Path file, String format) {
         long startNanos = System.nanoTime();
+        RewriteRow.refusal(view.volume())
+                .ifPresent(reason -> {
+                    throw new StorageException(ErrorCode.IN_USE, reason);
+                });
         long bytes = view.volume().sizeBytes();
         ImageReplacement.write(
                 DiskImage.located(file),
-                target -> copy(bytes, List.of("-f", "raw", "-O", format, uri, target.toString())));
+                target ->
+                        copy(
+                                bytes,
+                                List.of("-f", "raw", "-O", format, uri, target.toString()),
+                                _ -> {}));
         return report("exported", file, format, bytes, startNanos, Optional.empty());
     }
 
-    private void copy(long bytes, List<String> operands) {
+    private void copy(long bytes, List<String> operands, DoubleConsumer onProgress) {
         List<String> arguments = new ArrayList<>();
         arguments.addAll(List.of("convert", "-p", "-W", "-m", DEPTH));
         arguments.addAll(operands);
@@ -113,7 +139,10 @@ public final class ImageTransfer {
             QEMU_IMG.run(
                     line ->
                             ProgressLine.fraction(line)
-                                    .ifPresent(done -> progress.show(done, bytes)),
+                                    .ifPresent(done -> {
+                                        progress.show(done, bytes);
+                                        onProgress.accept(done);
+                                    }),
                     arguments.toArray(String[]::new));
         } finally {
             progress.end();

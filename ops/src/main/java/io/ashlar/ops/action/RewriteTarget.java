@@ -1,0 +1,107 @@
+package io.ashlar.ops.action;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.attach.BulkClient;
+import io.ashlar.ops.attach.BulkExport;
+import io.ashlar.ops.backup.ExtentBytes;
+import io.ashlar.ops.backup.SnapshotCopy;
+import io.ashlar.ops.backup.SnapshotSource;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * A volume that is attached for one attempt at a rewrite. It counts the written bytes against the
+ * reservation. Thread-safe.
+ */
+public final class RewriteTarget implements SnapshotCopy.Target, AutoCloseable {
+
+    /** The time in which servers learn of a changed reservation. */
+    private static final Duration RESERVATION_DELAY = Duration.ofSeconds(2);
+
+    /** The time in which a device reclaims the space of discarded data. */
+    private static final Duration RECLAIM_TIMEOUT = Duration.ofSeconds(20);
+
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
+
+    private final RewriteAttempt attempt;
+    private final BulkExport export;
+    private final BulkClient client;
+
+    RewriteTarget(VolumeExports exports, RewriteAttempt attempt) {
+        this.attempt = attempt;
+        this.export = exports.export(attempt.volume(), attempt.exportName());
+        this.client = exports.attach(export, attempt.volume().id());
+    }
+
+    public VolumeRow volume() {
+        return attempt.volume();
+    }
+
+    BulkExport export() {
+        return export;
+    }
+
+    /** The NBD address at which another program can write for this attempt. */
+    public String uri() {
+        return "nbd://" + export.servers().getFirst() + "/" + export.name();
+    }
+
+    /** Sets the bytes that another program has written. */
+    public void setWritten(ExtentBytes bytes) {
+        attempt.setWritten(bytes);
+    }
+
+    /** Zeros the volume below an offset. The space that this frees stays reserved. */
+    public void discard(long end) {
+        discard(use -> use.accept(new SnapshotSource.Changed(0, end, false)));
+    }
+
+    /**
+     * Zeros ranges that include all that the rewrite has written. The space that this frees stays
+     * reserved.
+     */
+    void discard(SnapshotCopy.Ranges ranges) {
+        if (attempt.recorded() && attempt.written().total() > 0) {
+            attempt.setWritten(new ExtentBytes(volume()));
+            attempt.reportNow();
+            LockSupport.parkNanos(RESERVATION_DELAY.toNanos());
+        }
+        SnapshotCopy.zero(ranges, this);
+    }
+
+    @Override
+    public void write(long offset, byte[] data, int from, int count) {
+        long startNanos = System.nanoTime();
+        while (true) {
+            try {
+                client.write(offset, data, from, count);
+                attempt.written().add(offset, count);
+                return;
+            } catch (StorageException e) {
+                if (e.code() != ErrorCode.NO_SPACE
+                        || Thread.currentThread().isInterrupted()
+                        || System.nanoTime() - startNanos > RECLAIM_TIMEOUT.toNanos()) {
+                    throw e;
+                }
+                LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+            }
+        }
+    }
+
+    @Override
+    public void zero(long offset, long length) {
+        client.zero(offset, length);
+    }
+
+    @Override
+    public void flush() {
+        client.flush();
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

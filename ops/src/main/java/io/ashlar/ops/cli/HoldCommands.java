@@ -1,0 +1,79 @@
+package io.ashlar.ops.cli;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.Liveness;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command.ReleaseHold;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.Hold;
+import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.report.DoneReport;
+import io.ashlar.ops.report.HoldsReport;
+import java.util.Optional;
+import java.util.UUID;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code ashlar hold}: the reasons why snapshots are still needed. */
+@Command(
+        name = "hold",
+        description = "Lists and releases the holds that keep snapshots from being deleted.")
+final class HoldCommands {
+
+    private final Session session;
+
+    HoldCommands(Session session) {
+        this.session = session;
+    }
+
+    @Command(
+            name = "list",
+            description = "Lists the snapshots that are still needed, and what needs them.")
+    void list(
+            @Parameters(
+                            paramLabel = "VOLUME",
+                            arity = "0..1",
+                            description = "Lists only the snapshots of this volume.")
+                    Optional<String> volume) {
+        session.print(
+                HoldsReport.of(
+                        holds(volume.map(name -> session.volumeOrRetained(name).volume().id()))));
+    }
+
+    private Answer.Holds holds(Optional<VolumeId> volume) {
+        return session.ask(new Query.ListHolds(volume), Answer.Holds.class);
+    }
+
+    @Command(
+            name = "release",
+            description =
+                    "Releases the hold of a process that has gone. The snapshot is not deleted, but its schedule may then delete it.")
+    void release(
+            @Parameters(paramLabel = "ID", description = "The id that 'hold list' shows.") UUID id,
+            @Option(
+                            names = "--force",
+                            description =
+                                    "Releases the hold even while its owner sends heartbeats.")
+                    boolean force) {
+        Hold hold =
+                holds(Optional.empty()).holds().stream()
+                        .filter(found -> found.id().equals(id.toString()))
+                        .findFirst()
+                        .orElseThrow(() ->
+                                new StorageException(
+                                        ErrorCode.NOT_FOUND,
+                                        "there is no hold %s on a snapshot; 'ashlar backup release' releases a hold on a backup"
+                                                .formatted(id)));
+        if (hold.active() && !force) {
+            throw new StorageException(
+                    ErrorCode.IN_USE,
+                    "%s has sent a heartbeat in the last %d s: wait, or add --force"
+                            .formatted(hold.owner(), Liveness.TIMEOUT.toSeconds()));
+        }
+        session.submit(new ReleaseHold(id), Answer.Done.class);
+        session.print(new DoneReport("released", hold.snapshot()));
+    }
+}

@@ -1,0 +1,158 @@
+package io.ashlar.ops.cli;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.action.BackupRestore;
+import io.ashlar.ops.action.MetadataRequests;
+import io.ashlar.ops.action.Progress;
+import io.ashlar.ops.action.SnapshotRevert;
+import io.ashlar.ops.action.UndoOptions;
+import io.ashlar.ops.action.VolumeRewrite;
+import io.ashlar.ops.cli.image.ImageTransfer;
+import io.ashlar.ops.cli.session.CopyProgress;
+import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.cli.session.Warnings;
+import io.ashlar.ops.report.DoneReport;
+import io.ashlar.ops.report.Report;
+import io.ashlar.ops.report.RestoreReport;
+import io.ashlar.ops.report.RewritesReport;
+import io.ashlar.ops.report.UndoReport;
+import java.io.PrintWriter;
+import java.util.Optional;
+import java.util.function.Supplier;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code ashlar rewrite}: the reverts, restores and imports that have not ended. */
+@Command(
+        name = "rewrite",
+        description = "Lists, finishes and undoes interrupted reverts, restores and imports.")
+final class RewriteCommands {
+
+    private static final String FORCE = "Stops an attempt that still runs, instead of refusing.";
+
+    private final Session session;
+    private final PrintWriter err;
+    private final Warnings warnings;
+
+    RewriteCommands(Session session, PrintWriter err) {
+        this.session = session;
+        this.err = err;
+        this.warnings = new Warnings(session, err);
+    }
+
+    @Command(name = "list", description = "Lists the rewrites that run or were interrupted.")
+    void list() {
+        session.print(
+                session.withClient(client -> {
+                    MetadataRequests metadata = MetadataRequests.over(client);
+                    Answer.Rewrites all =
+                            metadata.ask(
+                                    new Query.ListRewrites(Optional.empty(), Optional.empty()),
+                                    Answer.Rewrites.class);
+                    return RewritesReport.of(
+                            metadata.names(all.rows().stream().map(RewriteRow::volume).toList()),
+                            all);
+                }));
+    }
+
+    @Command(
+            name = "finish",
+            description = {
+                "Finishes a volume's interrupted rewrite.",
+                "A backup's store and key, or an image, must be at the same path as for the first attempt. Otherwise repeat the original command with the new paths."
+            })
+    void finish(
+            @Parameters(paramLabel = "VOLUME") String name,
+            @Option(names = "--force", description = FORCE) boolean force) {
+        VolumeView view = session.volume(name);
+        VolumeRewrite rewrite = new VolumeRewrite(session, view.volume(), warnings);
+        RewriteRow row = rewrite.unfinished().orElseThrow(() -> VolumeRewrite.noRewrite(name));
+        Supplier<Progress> progress = () -> CopyProgress.of(session, err);
+        Report report =
+                switch (row.source().kind()) {
+                    case REVERT ->
+                            new SnapshotRevert(session, warnings).finish(rewrite, row, force);
+                    case RESTORE ->
+                            BackupRestore.finish(
+                                    session,
+                                    rewrite,
+                                    row,
+                                    BackupRestore.storeOf(row.source()),
+                                    force,
+                                    progress,
+                                    warnings);
+                    case IMPORT ->
+                            new ImageTransfer(
+                                            view,
+                                            session.ask(
+                                                            new Query.ListServers(),
+                                                            Answer.Servers.class)
+                                                    .servers(),
+                                            progress)
+                                    .finish(rewrite, row, force);
+                };
+        session.print(report);
+        if (report instanceof RestoreReport restored) {
+            BackupCommands.damage(restored)
+                    .ifPresent(damage -> {
+                        throw new StorageException(ErrorCode.CORRUPT, damage);
+                    });
+        }
+        warnings.succeeded();
+    }
+
+    @Command(
+            name = "undo",
+            description = {
+                "Gives a volume the content that it had before its interrupted rewrite.",
+                "A volume that a restore has created is deleted."
+            })
+    void undo(
+            @Parameters(paramLabel = "VOLUME") String name,
+            @Option(names = "--force", description = FORCE) boolean force,
+            @Option(
+                            names = "--skip-unreadable",
+                            description =
+                                    "Writes zeros where the previous content cannot be read, and lists those ranges. The exit code is 1 if there are any.")
+                    boolean skipUnreadable) {
+        UndoReport report = rewrite(name).undo(new UndoOptions(force, false, skipUnreadable));
+        session.print(report);
+        if (!report.skipped().isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.CORRUPT,
+                    "the listed ranges could not be read and are zeros now; the snapshot of the previous content is kept");
+        }
+        warnings.succeeded();
+    }
+
+    @Command(
+            name = "abandon",
+            description =
+                    "Ends a volume's rewrite without changing its content, which may be a mixture of old and new data.")
+    void abandon(
+            @Parameters(paramLabel = "VOLUME") String name,
+            @Option(
+                            names = "--accept-mixed-content",
+                            required = true,
+                            description =
+                                    "Confirms that clients, snapshots and backups may use that content.")
+                    boolean accepted,
+            @Option(names = "--force", description = FORCE) boolean force) {
+        if (!accepted) {
+            throw new StorageException(ErrorCode.INVALID, "add --accept-mixed-content");
+        }
+        rewrite(name).abandon(force);
+        session.print(new DoneReport("abandoned", name));
+        warnings.succeeded();
+    }
+
+    private VolumeRewrite rewrite(String name) {
+        return new VolumeRewrite(session, session.volume(name).volume(), warnings);
+    }
+}

@@ -1,0 +1,113 @@
+package io.ashlar.ops.cli.image;
+
+import io.ashlar.common.crypt.Sha256;
+import io.ashlar.metadata.model.RewriteSource;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.action.RewriteContent;
+import io.ashlar.ops.action.RewriteTarget;
+import io.ashlar.ops.backup.ExtentBytes;
+import io.ashlar.ops.backup.SnapshotCopy;
+import io.ashlar.ops.backup.SnapshotSource;
+import io.ashlar.ops.tool.Tool;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.DoubleConsumer;
+
+/**
+ * A disk image as the source of an import. It is written to the start of the volume, whose other
+ * bytes stay unchanged.
+ */
+final class ImageContent implements RewriteContent {
+
+    private final Tool qemuImg;
+    private final DiskImage image;
+    private final long bytes;
+    private final long capacity;
+    private final Copy copy;
+    private Optional<ExtentBytes> data = Optional.empty();
+
+    /** Runs {@code qemu-img convert} with these operands. */
+    interface Copy {
+        void run(long bytes, List<String> operands, DoubleConsumer progress);
+    }
+
+    ImageContent(Tool qemuImg, DiskImage image, long capacity, Copy copy) {
+        this.qemuImg = qemuImg;
+        this.image = image;
+        this.bytes = Math.min(image.bytes(), capacity);
+        this.capacity = capacity;
+        this.copy = copy;
+    }
+
+    /** Returns the format of the image that an import reads. */
+    static String format(RewriteSource source) {
+        return source.version().split(" ", 2)[0];
+    }
+
+    @Override
+    public RewriteSource source() {
+        // qemu-img writes whole sectors. A length of 0 would stand for the whole volume.
+        long length = Math.max(1, Math.ceilDiv(bytes, DiskImage.SECTOR)) * DiskImage.SECTOR;
+        String name = image.file().toString();
+        String version = String.valueOf(image.file().toFile().lastModified());
+        if (!image.file().isAbsolute()) {
+            // The address of a remote image may contain credentials.
+            version =
+                    HexFormat.of()
+                            .formatHex(
+                                    Sha256.digest().digest(name.getBytes(StandardCharsets.UTF_8)));
+            name = "an image from " + name.split(":", 2)[0];
+        }
+        return new RewriteSource(
+                RewriteSource.Kind.IMPORT,
+                name,
+                image.format() + " " + version,
+                length,
+                "",
+                "",
+                false);
+    }
+
+    @Override
+    public void check() {
+        image.check(qemuImg);
+    }
+
+    @Override
+    public ExtentBytes space(VolumeRow volume, Optional<SnapshotSource> previous) {
+        return space(volume, previous, use -> image.allocated(qemuImg, use));
+    }
+
+    /** A raw image may store its zeros, which qemu-img does not write. */
+    @Override
+    public Optional<ExtentBytes> exactSpace(VolumeRow volume, Optional<SnapshotSource> previous) {
+        return image.isRawFile()
+                ? Optional.of(space(volume, previous, image::nonZero))
+                : Optional.empty();
+    }
+
+    private ExtentBytes space(
+            VolumeRow volume, Optional<SnapshotSource> previous, SnapshotCopy.Ranges ranges) {
+        data = Optional.of(ExtentBytes.ofData(volume, ranges));
+        return data.get().combine(RewriteContent.spaceToUndo(volume, previous, bytes), Math::max);
+    }
+
+    @Override
+    public long write(RewriteTarget target, Optional<SnapshotSource> previous, Start start) {
+        if (start != Start.UNCHANGED) {
+            target.discard(
+                    start == Start.REPLACED ? target.volume().sizeBytes() : source().bytes());
+        }
+        ExtentBytes total =
+                data.orElseGet(() ->
+                        ExtentBytes.ofData(target.volume(), use -> image.allocated(qemuImg, use)));
+        List<String> operands = new ArrayList<>(List.of("-n", "-O", "raw"));
+        operands.addAll(image.upTo(capacity));
+        operands.add(target.uri());
+        copy.run(bytes, operands, done -> target.setWritten(total.first(done)));
+        return bytes;
+    }
+}
