@@ -429,7 +429,7 @@ class ClonesTest {
         assertEquals(1, status().volumesDegraded());
         assertEquals(
                 List.of(
-                        "deleted volume 'db', which is kept for its snapshots or their clones, has 1 of 2 mirrors; the others are being resynced"),
+                        "deleted volume 'db~1', which is kept for its snapshots or their clones, has 1 of 2 mirrors; the others are being resynced"),
                 status().problems().stream().map(Problem::message).toList());
     }
 

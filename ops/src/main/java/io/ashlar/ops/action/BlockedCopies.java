@@ -7,6 +7,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.UnreadableRange;
+import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.List;
 import java.util.Optional;
@@ -86,7 +87,7 @@ final class BlockedCopies {
     private static StorageException blocked(UnreadableRange range, VolumeView view) {
         return new StorageException(
                 ErrorCode.CORRUPT,
-                range.problem(view.volume().name()).message()
+                range.problem(VolumeReference.of(view)).message()
                         + "; the copy is retried in the background");
     }
 }

@@ -1,14 +1,15 @@
 package io.ashlar.ops.action;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.SnapshotPages;
+import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.report.DeletedSnapshotsReport;
@@ -29,18 +30,18 @@ import java.util.TreeSet;
  */
 public final class DeletedSnapshots {
 
-    private final MetadataClient metadata;
+    private final MetadataRequests metadata;
     private final Map<VolumeId, Optional<VolumeView>> parents = new HashMap<>();
     private final Map<SnapshotKey, List<String>> users = new TreeMap<>();
     private final Set<VolumeId> retained = new TreeSet<>();
 
-    private DeletedSnapshots(MetadataClient metadata) {
+    private DeletedSnapshots(MetadataRequests metadata) {
         this.metadata = metadata;
     }
 
     /** Lists those of all volumes, or of the existing and deleted volumes with this name. */
     public static DeletedSnapshotsReport list(MetadataClient metadata, Optional<String> volume) {
-        DeletedSnapshots found = new DeletedSnapshots(metadata);
+        DeletedSnapshots found = new DeletedSnapshots(MetadataRequests.over(metadata));
         found.followClones();
         return new DeletedSnapshotsReport(
                 found.users.keySet().stream()
@@ -51,17 +52,27 @@ public final class DeletedSnapshots {
 
     /** Lists the deleted volumes that are kept, for their own snapshots or for clones of them. */
     public static DeletedVolumesReport volumes(MetadataClient metadata) {
-        DeletedSnapshots found = new DeletedSnapshots(metadata);
-        found.followClones();
-        Set<VolumeId> ids = new TreeSet<>(found.retained);
-        found.users.keySet().forEach(key -> ids.add(key.volume()));
+        DeletedSnapshots found = new DeletedSnapshots(MetadataRequests.over(metadata));
         return new DeletedVolumesReport(
-                ids.stream()
-                        .flatMap(id -> found.parent(id).stream())
-                        .filter(view -> view.volume().deleted())
+                found.findVolumes().stream()
                         .map(found::describe)
                         .sorted(Comparator.comparing(DeletedVolumesReport.Volume::name))
                         .toList());
+    }
+
+    /** Reads the volumes that {@link #volumes} lists. */
+    static List<VolumeView> keptVolumes(MetadataRequests metadata) {
+        return new DeletedSnapshots(metadata).findVolumes();
+    }
+
+    private List<VolumeView> findVolumes() {
+        followClones();
+        Set<VolumeId> ids = new TreeSet<>(retained);
+        users.keySet().forEach(key -> ids.add(key.volume()));
+        return ids.stream()
+                .flatMap(id -> parent(id).stream())
+                .filter(view -> view.volume().deleted())
+                .toList();
     }
 
     private DeletedVolumesReport.Volume describe(VolumeView view) {
@@ -74,12 +85,14 @@ public final class DeletedSnapshots {
                 view.namedSnapshots().stream().map(SnapshotRow::name).toList(),
                 view.snapshots().stream()
                         .flatMap(snapshot -> users.getOrDefault(snapshot.key(), List.of()).stream())
-                        .toList());
+                        .toList(),
+                VolumeReference.of(view));
     }
 
     private void followClones() {
         Map<VolumeId, String> names = new HashMap<>();
-        for (VolumeRow row : Answers.volumePages(metadata).withRetained().all(false).volumes()) {
+        VolumePages volumes = new VolumePages(query -> metadata.ask(query, Answer.Volumes.class));
+        for (VolumeRow row : volumes.withRetained().all(false).volumes()) {
             names.put(row.id(), row.name());
             if (row.deleted()) {
                 retained.add(row.id());
@@ -87,8 +100,7 @@ public final class DeletedSnapshots {
             row.origin().ifPresent(origin -> use(origin, row.name()));
         }
         SnapshotPages pages =
-                new SnapshotPages(
-                        query -> Answers.expect(metadata.ask(query), Answer.Snapshots.class));
+                new SnapshotPages(query -> metadata.ask(query, Answer.Snapshots.class));
         for (SnapshotRow row : pages.all()) {
             String volume = names.get(row.volume());
             if (volume != null) {
@@ -129,14 +141,7 @@ public final class DeletedSnapshots {
     /** Reads a volume once. It is absent if its last clone has just released it. */
     private Optional<VolumeView> parent(VolumeId id) {
         return parents.computeIfAbsent(
-                id,
-                _ -> {
-                    Answer answer = metadata.ask(new Query.ReadVolume(id));
-                    return answer instanceof Answer.Rejected rejected
-                                    && rejected.code() == ErrorCode.NOT_FOUND
-                            ? Optional.empty()
-                            : Optional.of(Answers.volume(answer));
-                });
+                id, _ -> new VolumeLookup(metadata).read(new Query.ReadVolume(id)));
     }
 
     private Optional<DeletedSnapshotsReport.Snapshot> describeIfDeleted(SnapshotKey key) {

@@ -13,6 +13,7 @@ import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MirrorMove;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.List;
 import java.util.Objects;
@@ -40,7 +41,7 @@ public final class MirrorMoves {
      * @param extent the index of the only extent to move; empty for all
      */
     public Started move(String volume, String from, String to, Optional<Integer> extent) {
-        VolumeView view = metadata.volume(volume);
+        VolumeView view = new VolumeLookup(metadata).get(volume);
         if (extent.isPresent() && (extent.get() < 0 || extent.get() >= view.extents().size())) {
             throw new StorageException(
                     ErrorCode.INVALID,
@@ -67,7 +68,7 @@ public final class MirrorMoves {
                                     extent.map(index -> "extent " + index + " of ").orElse(""),
                                     volume,
                                     from,
-                                    volume));
+                                    VolumeReference.of(view)));
         }
         List<DeviceId> targets = devices(servers, to);
         metadata.submit(
@@ -100,7 +101,7 @@ public final class MirrorMoves {
     }
 
     private VolumeView read(String volume) {
-        return Answers.retryWhileUnavailable(() -> metadata.volume(volume));
+        return Answers.retryWhileUnavailable(() -> new VolumeLookup(metadata).get(volume));
     }
 
     /**

@@ -8,13 +8,13 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.OverrideInSync;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query.ListServers;
-import io.ashlar.metadata.api.Query.ShowVolume;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
+import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.report.OverrideReport;
 import java.util.ArrayList;
@@ -66,8 +66,7 @@ public final class VolumeOverride {
     }
 
     private VolumeView view() {
-        // The kept snapshots of a deleted volume are on its mirrors too.
-        return Answers.volume(metadata.ask(new ShowVolume(volume, /* retained= */ true)));
+        return new VolumeLookup(MetadataRequests.over(metadata)).get(volume);
     }
 
     private ExtentRow extent(VolumeView view) {
@@ -110,6 +109,11 @@ public final class VolumeOverride {
                             mirror.equals(chosen) || (member && inSync && healthy)));
         }
         return new OverrideReport(
-                volume, extent.id().value(), extent.index(), chosen.value(), done, mirrors);
+                VolumeReference.of(view),
+                extent.id().value(),
+                extent.index(),
+                chosen.value(),
+                done,
+                mirrors);
     }
 }

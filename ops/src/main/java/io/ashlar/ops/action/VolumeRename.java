@@ -6,7 +6,9 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeView;
+import java.util.Optional;
 
 /** Renames a volume. Its clients stay attached. */
 @Internal
@@ -23,11 +25,19 @@ public final class VolumeRename {
     }
 
     /**
-     * Reads a volume by its current name.
+     * Reads a volume by its current name. With {@code retained}, or by {@code NAME~ID}, it also
+     * finds a deleted volume.
      *
      * @throws StorageException {@code NOT_FOUND}; for a former name, the message names its volume
      */
     public VolumeView show(String name, boolean retained) {
+        if (retained || VolumeReference.parse(name).isPresent()) {
+            Optional<VolumeView> found =
+                    new VolumeLookup(MetadataRequests.over(metadata)).find(name);
+            if (found.isPresent()) {
+                return found.get();
+            }
+        }
         VolumeView view =
                 Answers.volume(
                         metadata.ask(new Query.ShowVolume(name, retained, /* former= */ true)));

@@ -6,6 +6,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.NewsRow;
+import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.ops.action.Answers;
 import io.ashlar.ops.cli.session.OutputFormat;
 import io.ashlar.ops.cli.session.Session;
@@ -109,7 +110,10 @@ final class EventsCommand implements Runnable {
     }
 
     private boolean isWanted(NewsRow row) {
-        return volume.filter(name -> !name.equals(row.volume())).isEmpty()
+        return volume.map(text ->
+                        VolumeReference.parse(text).map(VolumeReference::name).orElse(text))
+                        .filter(name -> !name.equals(row.volume()))
+                        .isEmpty()
                 && server.filter(name -> !List.of(row.server(), row.other()).contains(name))
                         .isEmpty();
     }

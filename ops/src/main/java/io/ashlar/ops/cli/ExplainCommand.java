@@ -12,6 +12,8 @@ import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.metadata.raft.PeerSurvey;
 import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.action.MetadataRequests;
+import io.ashlar.ops.action.VolumeLookup;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.explain.ClusterTables;
 import io.ashlar.ops.explain.GroupDiagnosis;
@@ -93,9 +95,15 @@ final class ExplainCommand implements Callable<Integer> {
     /** Explains the volume, server or device with this name, searched in that order. */
     private static ExplainReport explainSubject(
             MetadataClient metadata, ClusterTables cluster, String name) {
-        if (metadata.ask(new Query.ShowVolume(name, /* retained= */ true))
-                instanceof Answer.Volume(VolumeView view)) {
-            return new ExplainReport(List.of(VolumeDiagnosis.of(view, cluster)), 0);
+        VolumeLookup lookup = new VolumeLookup(MetadataRequests.over(metadata));
+        // A deleted volume's former name does not hide a server or device.
+        boolean volumeFirst =
+                server(cluster, name).isEmpty()
+                        || metadata.ask(new Query.ShowVolume(name, /* retained= */ true))
+                                instanceof Answer.Volume;
+        Optional<VolumeView> volume = volumeFirst ? lookup.find(name) : Optional.empty();
+        if (volume.isPresent()) {
+            return new ExplainReport(List.of(VolumeDiagnosis.of(volume.get(), cluster)), 0);
         }
         ServerId server =
                 server(cluster, name)
@@ -106,8 +114,9 @@ final class ExplainCommand implements Callable<Integer> {
                                                 + name
                                                 + "'; see 'ashlar volume list' and"
                                                 + " 'ashlar server list'"));
-        return new ExplainReport(
-                List.of(ServerDiagnosis.of(server, cluster, views(metadata, rows(metadata)))), 0);
+        List<VolumeView> volumes = new ArrayList<>(views(metadata, rows(metadata)));
+        volumes.addAll(lookup.withoutName());
+        return new ExplainReport(List.of(ServerDiagnosis.of(server, cluster, volumes)), 0);
     }
 
     private static Optional<ServerId> server(ClusterTables cluster, String name) {

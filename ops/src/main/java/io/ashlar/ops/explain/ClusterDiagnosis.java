@@ -2,6 +2,7 @@ package io.ashlar.ops.explain;
 
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -62,7 +63,7 @@ public final class ClusterDiagnosis {
         VolumeDiagnosis.causes(view, cluster)
                 .forEach((cause, finding) ->
                         causes.computeIfAbsent(cause, _ -> new Impact())
-                                .add(view.volume().name(), finding));
+                                .add(VolumeReference.of(view), finding));
     }
 
     private Optional<Explanation> explain(ServerId server) {

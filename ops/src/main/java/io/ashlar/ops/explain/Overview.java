@@ -1,12 +1,14 @@
 package io.ashlar.ops.explain;
 
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.VolumeHealth;
+import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.raft.PeerState;
@@ -81,14 +83,18 @@ public record Overview(
             Answer.Servers servers,
             Answer.Volumes volumes,
             long omitted) {
-        List<VolumeRow> degraded =
-                Stream.concat(waiting(status, volumes), degraded(volumes).stream())
+        List<VolumeId> degraded =
+                Stream.of(
+                                waiting(status, volumes).map(VolumeRow::id),
+                                degradedWithoutName(status),
+                                degraded(volumes).stream().map(VolumeRow::id))
+                        .flatMap(ids -> ids)
                         .distinct()
                         .toList();
         List<VolumeView> views = new ArrayList<>();
-        for (VolumeRow row : degraded.subList(0, Math.min(MAX_EXAMINED, degraded.size()))) {
+        for (VolumeId id : degraded.subList(0, Math.min(MAX_EXAMINED, degraded.size()))) {
             // Skip a volume that was deleted in the meantime.
-            if (metadata.ask(new Query.ReadVolume(row.id())) instanceof Answer.Volume(var view)) {
+            if (metadata.ask(new Query.ReadVolume(id)) instanceof Answer.Volume(var view)) {
                 views.add(view);
             }
         }
@@ -107,6 +113,14 @@ public record Overview(
                 withoutDeleted(volumes),
                 List.copyOf(troubles),
                 omitted + Math.max(0, degraded.size() - MAX_EXAMINED));
+    }
+
+    /** Returns the first degraded volumes that are kept only for clones, and so are in no list. */
+    private static Stream<VolumeId> degradedWithoutName(Answer.Status status) {
+        return status.problems().stream()
+                .filter(problem -> problem.kind().equals(Problem.DEGRADED))
+                .flatMap(problem -> VolumeReference.parse(problem.subject()).stream())
+                .map(VolumeReference::id);
     }
 
     /** Leaves out the deleted volumes, which are diagnosed because their snapshots were kept. */

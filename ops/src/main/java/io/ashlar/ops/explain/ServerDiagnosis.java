@@ -4,6 +4,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.Usage;
+import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.ArrayList;
 import java.util.List;
@@ -215,7 +216,7 @@ public final class ServerDiagnosis {
             if (volume.locations().values().stream().anyMatch(at -> at.server().equals(server))) {
                 affected++;
                 if (VolumeDiagnosis.of(volume, without).urgency() == Urgency.STOPPED) {
-                    stopping.add(volume.volume().name());
+                    stopping.add(VolumeReference.of(volume));
                 }
             }
         }

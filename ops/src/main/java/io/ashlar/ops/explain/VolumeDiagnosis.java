@@ -7,6 +7,7 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -43,7 +44,7 @@ public final class VolumeDiagnosis {
         nvme.finding().ifPresent(findings::add);
         String outlook = diagnosis.outlook();
         return Explanation.of(
-                "volume " + view.volume().name(),
+                "volume " + VolumeReference.of(view),
                 findings,
                 outlook.isEmpty() ? "" : (outlook + " " + nvme.outlook()).strip());
     }
@@ -200,12 +201,12 @@ public final class VolumeDiagnosis {
         });
         cluster.problems().stream()
                 .filter(problem -> problem.kind().equals(Problem.SCHEDULE))
-                .filter(problem -> problem.subject().equals(view.volume().name()))
+                .filter(problem -> problem.subject().equals(VolumeReference.of(view)))
                 .map(VolumeDiagnosis::schedule)
                 .forEach(findings::add);
         cluster.problems().stream()
                 .filter(problem -> problem.kind().equals(Problem.UNREADABLE))
-                .filter(problem -> problem.subject().equals(view.volume().name()))
+                .filter(problem -> problem.subject().equals(VolumeReference.of(view)))
                 .forEach(problem ->
                         findings.add(
                                 new Finding(
@@ -214,7 +215,7 @@ public final class VolumeDiagnosis {
                                         problem.message(),
                                         "Reads of that block fail.",
                                         "")));
-        findings.addAll(BackupDiagnosis.of(cluster.problems(), view.volume().name()));
+        findings.addAll(BackupDiagnosis.of(cluster.problems(), VolumeReference.of(view)));
         return findings;
     }
 

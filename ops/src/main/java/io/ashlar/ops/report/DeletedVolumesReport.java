@@ -15,6 +15,7 @@ public record DeletedVolumesReport(List<Volume> volumes) implements Report {
      * @param size its size in bytes, which still counts as allocated
      * @param snapshots the names of the snapshots that were kept
      * @param usedBy the clones, and the snapshots of clones as VOLUME@NAME, that read from it
+     * @param reference the text that names it in commands: its name, or NAME~ID once that is free
      */
     public record Volume(
             String name,
@@ -22,7 +23,8 @@ public record DeletedVolumesReport(List<Volume> volumes) implements Report {
             long size,
             int mirrors,
             List<String> snapshots,
-            List<String> usedBy) {}
+            List<String> usedBy,
+            String reference) {}
 
     @Override
     public String text() {
@@ -30,7 +32,7 @@ public record DeletedVolumesReport(List<Volume> volumes) implements Report {
                 new TextTable("DELETED VOLUME", "ID", "SIZE", "MIRRORS", "SNAPSHOTS", "USED BY");
         for (Volume v : volumes) {
             table.row(
-                    v.name,
+                    v.reference,
                     v.id,
                     new ByteSize(v.size),
                     v.mirrors,

@@ -7,6 +7,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.VolumeNames;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.DeviceClass;
@@ -117,7 +118,7 @@ public final class MoveRequests {
                         throw new Refusal(
                                 ErrorCode.UNPLACEABLE,
                                 "it is the last device of class '%s', which volume '%s' requires"
-                                        .formatted(name.get(), volume.name()));
+                                        .formatted(name.get(), VolumeNames.of(tables, volume)));
                     }
                 });
     }

@@ -7,6 +7,7 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.catalog.rules.VolumeNames;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
@@ -89,7 +90,7 @@ final class RemovalPlans {
                                 VolumeRow volume = tables.volumes().get(at.volume()).orElseThrow();
                                 String name =
                                         volume.deleted()
-                                                ? volume.name()
+                                                ? VolumeNames.of(tables, volume)
                                                         + " (deleted, but kept until its snapshots are deleted and their clones are flattened or deleted)"
                                                 : volume.name();
                                 volumes.add(name);

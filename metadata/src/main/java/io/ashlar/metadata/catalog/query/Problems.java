@@ -11,6 +11,7 @@ import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Placement;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.catalog.rules.VolumeNames;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
@@ -114,16 +115,17 @@ public final class Problems {
                                 ? ""
                                 : "; rolled back to an older state: " + Placement.names(rolledBack))
                         + (missing.isEmpty() ? "" : "; not reachable: " + Placement.names(missing));
+        String name = VolumeNames.of(tables, volume);
         return new Problem(
                 Problem.DEGRADED,
-                volume.name(),
+                name,
                 "%s has %d of %d mirrors%s"
                         .formatted(
                                 volume.deleted()
                                         ? "deleted volume '"
-                                                + volume.name()
+                                                + name
                                                 + "', which is kept for its snapshots or their clones,"
-                                        : "volume '" + volume.name() + "'",
+                                        : "volume '" + name + "'",
                                 reachable,
                                 volume.policy().mirrors(),
                                 causes.isEmpty() ? "; the others are being resynced" : causes));
@@ -188,7 +190,7 @@ public final class Problems {
                         tables
                                 .volumes()
                                 .get(range.volume())
-                                .map(volume -> range.problem(volume.name()))
+                                .map(volume -> range.problem(VolumeNames.of(tables, volume)))
                                 .stream())
                 .sorted(Comparator.comparing(Problem::subject))
                 .limit(MAX_LISTED_VOLUMES)
@@ -316,13 +318,13 @@ public final class Problems {
                     few
                             ? "volume '%s' needs %d servers, and without this one %d can hold mirrors (%s)"
                                     .formatted(
-                                            volume.name(),
+                                            VolumeNames.of(tables, volume),
                                             wanted,
                                             usable.size(),
                                             Placement.names(usable))
                             : "no device of another server has room for the mirrors of volume '%s'%s%s"
                                     .formatted(
-                                            volume.name(),
+                                            VolumeNames.of(tables, volume),
                                             volume.policy().strictZones()
                                                     ? " in a separate zone"
                                                     : "",

@@ -10,6 +10,7 @@ import io.ashlar.metadata.catalog.rules.CopyTargets;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Placement;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
+import io.ashlar.metadata.catalog.rules.VolumeNames;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
@@ -148,7 +149,7 @@ final class SpaceWaits {
     }
 
     private void add(VolumeId volume, String work, String reason) {
-        String name = tables.volumes().get(volume).orElseThrow().name();
+        String name = VolumeNames.of(tables, tables.volumes().get(volume).orElseThrow());
         found.putIfAbsent(
                 volume,
                 new Problem(

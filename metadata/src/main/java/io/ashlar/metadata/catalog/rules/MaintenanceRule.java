@@ -130,7 +130,8 @@ public final class MaintenanceRule {
                 int copies = remainingCopies(volume, extent);
                 if (copies < required(volume.policy(), check)) {
                     risks.computeIfAbsent(
-                            volume.name(), _ -> describe(volume, extent, copies, check));
+                            VolumeNames.of(tables, volume),
+                            _ -> describe(volume, extent, copies, check));
                     onlyPolicy &=
                             copies
                                     >= required(
@@ -220,7 +221,7 @@ public final class MaintenanceRule {
         }
         return "volume '%s' would keep %d of %d copies and needs %d%s%s"
                 .formatted(
-                        volume.name(),
+                        VolumeNames.of(tables, volume),
                         copies,
                         volume.policy().mirrors(),
                         required(volume.policy(), check),

@@ -1,0 +1,87 @@
+package io.ashlar.ops.action;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.VolumeReference;
+import io.ashlar.metadata.model.VolumeView;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the volume that an operator means, for the commands that also work on the mirrors of a
+ * deleted volume. The first of these rules that applies decides:
+ *
+ * <ol>
+ *   <li>{@code NAME~ID} is the volume with that id and name ({@link VolumeReference}).
+ *   <li>A name is the volume that has it.
+ *   <li>Otherwise it is the deleted volume that had it, if there is only one.
+ * </ol>
+ */
+public final class VolumeLookup {
+
+    private final MetadataRequests metadata;
+
+    public VolumeLookup(MetadataRequests metadata) {
+        this.metadata = metadata;
+    }
+
+    /**
+     * Returns the volume.
+     *
+     * @throws StorageException {@code NOT_FOUND} if there is none, or {@code CONFLICT} if several
+     *     deleted volumes had the name
+     */
+    public VolumeView get(String text) {
+        return find(text)
+                .orElseThrow(() ->
+                        new StorageException(ErrorCode.NOT_FOUND, "no volume '" + text + "'"));
+    }
+
+    /** Like {@link #get}, but returns empty if there is no such volume. */
+    public Optional<VolumeView> find(String text) {
+        Optional<VolumeReference> reference = VolumeReference.parse(text);
+        if (reference.isPresent()) {
+            return read(new Query.ReadVolume(reference.get().id()))
+                    .filter(view -> view.volume().name().equals(reference.get().name()));
+        }
+        return read(new Query.ShowVolume(text, /* retained= */ true)).or(() -> formerOwner(text));
+    }
+
+    /** Returns the deleted volumes that are kept only for clones. No list of names has them. */
+    public List<VolumeView> withoutName() {
+        return DeletedSnapshots.keptVolumes(metadata).stream()
+                .filter(view -> !VolumeReference.hasName(view))
+                .toList();
+    }
+
+    private Optional<VolumeView> formerOwner(String name) {
+        List<VolumeView> found =
+                withoutName().stream().filter(view -> view.volume().name().equals(name)).toList();
+        if (found.size() > 1) {
+            throw new StorageException(
+                    ErrorCode.CONFLICT,
+                    "several deleted volumes had the name '%s': use %s"
+                            .formatted(
+                                    name,
+                                    found.stream()
+                                            .map(VolumeReference::of)
+                                            .collect(Collectors.joining(" or "))));
+        }
+        return found.stream().findFirst();
+    }
+
+    /** Returns empty if the query finds no volume. */
+    Optional<VolumeView> read(Query query) {
+        try {
+            return Optional.of(metadata.ask(query, Answer.Volume.class).view());
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.NOT_FOUND) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+}
