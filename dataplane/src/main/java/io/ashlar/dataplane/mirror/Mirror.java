@@ -21,6 +21,7 @@ import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.metadata.model.FlushedPosition;
+import io.ashlar.metadata.model.MirrorContent;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +48,12 @@ public final class Mirror {
 
     /** The label stored on the device; null if the mirror does not exist there. */
     private @Nullable MirrorLabel label;
+
+    /** The label in the newest fence of the current or pending session. */
+    private @Nullable MirrorLabel offered;
+
+    /** The last epoch in which the mirror was known to have all of the extent's data. */
+    private long upToDateIn;
 
     private Standing standing;
     private Session session = Session.NONE;
@@ -116,6 +123,35 @@ public final class Mirror {
     /** Returns the name of the mirror's volume, if the mirror exists on the device. */
     public Optional<String> volumeName() {
         return label == null ? Optional.empty() : Optional.of(label.volumeName());
+    }
+
+    /** Returns the stored label, if the mirror exists on the device. */
+    public Optional<MirrorLabel> label() {
+        return Optional.ofNullable(label);
+    }
+
+    /** Returns what an override would get by promoting this mirror. */
+    public MirrorContent content() {
+        MirrorLabel stored = label;
+        if (stored == null) {
+            return MirrorContent.MISSING;
+        }
+        // The stale blocks of a former member have older content. Those of a new mirror have none.
+        boolean copied = journal.stale().isEmpty() && !journal.last().equals(Position.START);
+        if (!copied && !standing.roster().inSync().contains(id)) {
+            return MirrorContent.PARTIAL;
+        }
+        return stored.lineage()
+                        .filter(lineage -> inherits(lineage, stored.extentIndex()))
+                        .isPresent()
+                ? MirrorContent.INHERITING
+                : MirrorContent.COMPLETE;
+    }
+
+    /** A clone's extents beyond the end of its parent inherit nothing. */
+    private static boolean inherits(Lineage lineage, int extentIndex) {
+        return lineage.origin().isPresent()
+                && (!lineage.knowsOriginCut() || extentIndex < lineage.originExtents());
     }
 
     /** Whether the mirror exists on the device. */
@@ -197,12 +233,14 @@ public final class Mirror {
 
     private void onFence(long link, ToMirror message, MirrorRequest.Fence fence) {
         long epoch = message.epoch();
-        PendingFence asked = new PendingFence(epoch, message.conn(), link, labelToStore(fence));
+        PendingFence asked =
+                new PendingFence(epoch, message.conn(), link, labelToStore(epoch, fence));
         if (epoch < highestSeen() || isOfAnotherHolder(asked)) {
             refuse(link, message);
             return;
         }
         if (session.is(epoch, message.conn(), link)) {
+            offered = fence.label();
             relabel(asked.label());
         } else if (supersedes(asked)) {
             if (!exists() && !fence.mayCreate()) {
@@ -218,21 +256,32 @@ public final class Mirror {
                 answer(session, new MirrorReply.Refused(epoch));
             }
             pending = asked;
+            offered = fence.label();
             admitIfDue();
         }
     }
 
     /**
-     * Returns the label to store for a fence. A mirror outside the in-sync set may lack the blocks
-     * that its volume has copied from the origin snapshot. Such a mirror therefore keeps its stored
-     * lineage, which names that origin, until it is fenced as a member.
+     * Returns the label to store for a fence. A mirror that is out of sync or rolled back may lack
+     * the blocks that its volume has copied from the origin snapshot. It therefore keeps its stored
+     * lineage, which names that origin, until it is known to be {@link #upToDate}.
      */
-    private MirrorLabel labelToStore(MirrorRequest.Fence fence) {
+    private MirrorLabel labelToStore(long epoch, MirrorRequest.Fence fence) {
         MirrorLabel stored = label;
         boolean inherits = fence.label().lineage().flatMap(Lineage::origin).isPresent();
-        return stored != null && fence.mayCreate() && !inherits
+        boolean upToDate = epoch == upToDateIn && !fence.mayCreate();
+        return stored != null && !inherits && !upToDate
                 ? fence.label().withLineage(stored.lineage())
                 : fence.label();
+    }
+
+    /** Called when a takeover has kept the mirror, or a resync has copied everything to it. */
+    void upToDate() {
+        upToDateIn = session.epoch();
+        MirrorLabel next = offered;
+        if (pending == null && next != null && next.lineage().isPresent()) {
+            relabel(next);
+        }
     }
 
     /**

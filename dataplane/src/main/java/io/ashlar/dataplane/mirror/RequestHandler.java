@@ -190,6 +190,7 @@ final class RequestHandler {
     private void member(Roster roster) {
         mirror.persist(unsuspected(roster), () -> {});
         damage.take(port.now()).forEach(mirror::report);
+        mirror.upToDate();
     }
 
     private void joinReady(MirrorRequest.JoinReady join) {
@@ -204,6 +205,7 @@ final class RequestHandler {
         // be proposed as a member (H7).
         sync(() -> {
             Session asked = mirror.session();
+            mirror.upToDate();
             mirror.persist(
                     unsuspected(mirror.standing().roster()),
                     () -> mirror.reply(asked, new MirrorReply.Ready(join.id())));

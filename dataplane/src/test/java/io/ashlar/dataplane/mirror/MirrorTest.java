@@ -3,12 +3,15 @@ package io.ashlar.dataplane.mirror;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.ashlar.common.block.BlockRange;
+import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
@@ -17,10 +20,13 @@ import io.ashlar.dataplane.message.Timing;
 import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.dataplane.store.Lineage;
 import io.ashlar.dataplane.store.MirrorLabel;
+import io.ashlar.dataplane.store.Roster;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.MirrorContent;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -46,6 +52,9 @@ final class MirrorTest implements MirrorPort {
                             0,
                             256),
                     true);
+
+    private static final MirrorRequest MEMBER =
+            new MirrorRequest.Member(new Roster(1, List.of(ID), List.of()));
 
     private static final long FIRST = sessionOf(0x1234_5678_9abc_def0L);
     private static final long SECOND = sessionOf(0x0bad_cafe_8765_4321L);
@@ -94,7 +103,57 @@ final class MirrorTest implements MirrorPort {
         assertEquals(clone, storedAfterFence(5, clone, false));
         assertEquals(clone, storedAfterFence(5, Lineage.NONE, false), "within the session");
         assertEquals(clone, storedAfterFence(6, Lineage.NONE, false), "in a new session");
-        assertEquals(Lineage.NONE, storedAfterFence(7, Lineage.NONE, true));
+        assertEquals(clone, storedAfterFence(7, Lineage.NONE, true), "it may be rolled back");
+        send(7, MEMBER);
+        assertEquals(Optional.of(Lineage.NONE), stored);
+    }
+
+    private void send(long epoch, MirrorRequest request) {
+        mirror.received(FIRST, new ToMirror(ID, epoch, FIRST, request));
+    }
+
+    private void startResync(long epoch, int staleBlocks) {
+        BlockSet stale = new BlockSet();
+        if (staleBlocks > 0) {
+            stale.add(new BlockRange(0, staleBlocks));
+        }
+        send(
+                epoch,
+                new MirrorRequest.StartResync(1, new Position(epoch, 9), stale, Optional.empty()));
+    }
+
+    @Test
+    void aMirrorFromBeforeAFlattenInheritsUntilItIsResynced() {
+        storedAfterFence(5, new Lineage(2, 3, 1, Long.MAX_VALUE), false);
+        send(5, MEMBER);
+        storedAfterFence(6, Lineage.NONE, false);
+        startResync(6, 4);
+        assertEquals(MirrorContent.INHERITING, mirror.content());
+
+        startResync(6, 0);
+        send(6, new MirrorRequest.JoinReady(2, 9));
+
+        assertEquals(MirrorContent.COMPLETE, mirror.content());
+    }
+
+    @Test
+    void aNewMirrorIsPartialUntilItsFirstCopyHasFinished() {
+        assertEquals(MirrorContent.MISSING, mirror.content());
+        send(5, FENCE);
+        assertEquals(MirrorContent.PARTIAL, mirror.content());
+        startResync(5, 4);
+        assertEquals(MirrorContent.PARTIAL, mirror.content());
+        startResync(5, 0);
+        assertEquals(MirrorContent.COMPLETE, mirror.content());
+    }
+
+    @Test
+    void aFormerMemberHasOlderContentInItsStaleBlocks() {
+        send(5, FENCE);
+        send(5, MEMBER);
+        send(6, FENCE);
+        startResync(6, 4);
+        assertEquals(MirrorContent.COMPLETE, mirror.content());
     }
 
     @Override
