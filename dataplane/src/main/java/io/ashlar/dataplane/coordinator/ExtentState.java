@@ -285,10 +285,15 @@ final class ExtentState {
     /** Opens a new session with a mirror whose link is up. */
     void fence(MirrorSession session) {
         // A missing mirror may be created only if it cannot have held acknowledged data: before the
-        // extent's first activation, or outside the in-sync set.
-        boolean mayCreate = row.history().isEmpty() || !member(session);
+        // extent's first activation, or outside the in-sync set. An operator may also have given
+        // its data up.
+        boolean mayCreate = row.history().isEmpty() || !member(session) || givenUp(session);
         session.fencing(now());
         send(session, new MirrorRequest.Fence(session.device(), label, mayCreate));
+    }
+
+    private boolean givenUp(MirrorSession session) {
+        return row.overridden() && row.overrides().getLast().abandoned().contains(session.mirror());
     }
 
     /** Returns a request id that is unique within this extent's coordinator. */

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -40,11 +41,15 @@ final class MirrorRollbackCheck {
     private final Placements placements;
     private final Devices hosted;
     private final Function<DeviceStore, Path> directories;
+    private final Notices notices;
     private final Notices.Topic servers;
     private long notBefore = System.nanoTime();
 
     /** The devices that were checked since the servers last changed. */
     private final Set<DeviceId> checked = new HashSet<>();
+
+    /** The devices that were checked at least once. */
+    private final Set<DeviceId> everChecked = ConcurrentHashMap.newKeySet();
 
     MirrorRollbackCheck(
             RollbackReports reports,
@@ -56,6 +61,7 @@ final class MirrorRollbackCheck {
         this.placements = placements;
         this.hosted = hosted;
         this.directories = directories;
+        this.notices = notices;
         this.servers = notices.topic(Notice::servers);
     }
 
@@ -65,6 +71,20 @@ final class MirrorRollbackCheck {
      */
     boolean due() {
         return servers.known() && (servers.changed() || !unchecked().isEmpty());
+    }
+
+    /** Returns the devices that this process has checked. Thread-safe. */
+    Set<DeviceId> checkedDevices() {
+        return Set.copyOf(everChecked);
+    }
+
+    /**
+     * Returns whether these devices have been checked, or the metadata group's version allows no
+     * check. Thread-safe.
+     */
+    boolean covers(List<? extends DeviceStore> devices) {
+        return notices.unsupported()
+                || devices.stream().allMatch(device -> everChecked.contains(device.device()));
     }
 
     void run() {
@@ -79,6 +99,7 @@ final class MirrorRollbackCheck {
         for (DeviceStore device : unchecked()) {
             listed += check(device);
             checked.add(device.device());
+            everChecked.add(device.device());
         }
         notBefore = System.nanoTime() + INTERVAL.plus(PER_MIRROR.multipliedBy(listed)).toNanos();
     }

@@ -17,6 +17,8 @@ import java.util.function.ToLongFunction;
 final class Notices {
     private volatile Optional<Notice> last = Optional.empty();
 
+    private volatile boolean answered;
+
     private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
 
     private record Watcher(Function<Notice, Object> part, Runnable wake) {}
@@ -30,11 +32,17 @@ final class Notices {
     void heard(Optional<Notice> notice) {
         Optional<Notice> before = last;
         last = notice;
+        answered = true;
         for (Watcher watcher : watchers) {
             if (!before.map(watcher.part).equals(notice.map(watcher.part))) {
                 watcher.wake.run();
             }
         }
+    }
+
+    /** Returns whether heartbeats are answered without a notice, by an earlier version. */
+    boolean unsupported() {
+        return answered && last.isEmpty();
     }
 
     /** Returns whether some volume may need maintenance by this server. */

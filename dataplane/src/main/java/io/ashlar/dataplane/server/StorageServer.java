@@ -37,6 +37,7 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.MirrorCheck;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
@@ -239,6 +240,10 @@ public final class StorageServer implements AutoCloseable {
         if (nvmeAddress.isPresent()) {
             tasks.every(SnapshotAttachments.INTERVAL, "published", subsystems::pollSnapshots);
         }
+        MirrorRollbackCheck rollbackCheck =
+                new MirrorRollbackCheck(rollbacks, placements, hosted, devices::directory, notices);
+        OverrideCandidates candidates =
+                new OverrideCandidates(config.server(), client, () -> HostedMirrors.read(shards));
         Supplier<ServerReport> report =
                 () ->
                         new ServerReport(
@@ -253,7 +258,8 @@ public final class StorageServer implements AutoCloseable {
                                         .withDevices(serverMetrics.takeLatencies())
                                         .withMirrors(serverMetrics.mirrorSizes())
                                         .withUnreadable(serverMetrics.unreadable())
-                                        .withCopying(copies.pollDemand()));
+                                        .withCheck(new MirrorCheck(rollbackCheck.checkedDevices(), candidates.contents()))
+.withCopying(copies.pollDemand()));
         tasks.withDelay(
                 HEARTBEAT,
                 _ -> HEARTBEAT,
@@ -271,8 +277,6 @@ public final class StorageServer implements AutoCloseable {
                 control.flushes()::pause,
                 "flushes",
                 control.flushes()::send);
-        MirrorRollbackCheck rollbackCheck =
-                new MirrorRollbackCheck(rollbacks, placements, hosted, devices::directory, notices);
         Runnable checkRollbacks =
                 tasks.whileNeeded(
                         MirrorRollbackCheck.INTERVAL,
@@ -287,7 +291,10 @@ public final class StorageServer implements AutoCloseable {
                             config.leaseFollowDelay(), client, shards, placements, addresses);
             tasks.withDelay(LeaseFollower.INTERVAL, _ -> follower.pause(), "leases", follower::run);
         }
-        tasks.every(DROP_UNPLACED, "drop", maintenance::dropUnplaced);
+        collectGarbage(
+                new GarbageCollection(
+                        self, client, shards, placements, devices.stores(), candidates, rollbackCheck, notices),
+                candidates, notices, tasks);
         tasks.every(REPORT_DEVICES, "devices", maintenance::reportFailedDevices);
         tasks.every(READ_METRICS, "metrics", () -> serverMetrics.poll(maintenance.slowDevices()));
         ScrubReports reports = new ScrubReports(client, placements);
@@ -423,6 +430,26 @@ public final class StorageServer implements AutoCloseable {
     private <T extends AutoCloseable> T closing(T part) {
         parts.push(part);
         return part;
+    }
+
+    /**
+     * Starts the garbage collection. Candidates for an override are reported only after its first
+     * run, which may find a better candidate among the unlisted mirrors.
+     */
+    private static void collectGarbage(
+            GarbageCollection garbage, OverrideCandidates candidates, Notices notices, PeriodicTasks tasks) {
+        tasks.withDelay(
+                DROP_UNPLACED,
+                _ -> garbage.coversAllDevices() ? DROP_UNPLACED : MAINTENANCE,
+                "drop",
+                garbage::run);
+        notices.onChange(
+                Notice::work,
+                tasks.whileNeeded(
+                        MAINTENANCE,
+                        notices::work,
+                        "candidates",
+                        () -> candidates.inspect(notices.work() && garbage.coversAllDevices())));
     }
 
     private static DeviceMonitor scrub(

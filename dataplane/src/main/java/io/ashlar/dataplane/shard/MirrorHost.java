@@ -85,6 +85,17 @@ public final class MirrorHost {
                 .toList();
     }
 
+    /** Describes the mirrors that exist on this shard. */
+    public List<HostedMirror> describe() {
+        List<HostedMirror> all = new ArrayList<>();
+        mirrors.forEach((id, hosted) ->
+                hosted.mirror()
+                        .label()
+                        .ifPresent(label ->
+                                all.add(new HostedMirror(id, hosted.device().device(), label, hosted.mirror().content()))));
+        return all;
+    }
+
     /**
      * Returns whether the given in-sync mirror is missing on this shard, or lacks data that was
      * flushed.

@@ -414,6 +414,15 @@ public sealed interface Answer {
         }
     }
 
+    /** The mirrors that a query has selected. */
+    @Internal
+    record Mirrors(List<MirrorId> mirrors) implements Answer {
+        /** Copies the list. */
+        public Mirrors {
+            mirrors = List.copyOf(mirrors);
+        }
+    }
+
     /**
      * The status of the cluster and its metadata group.
      *

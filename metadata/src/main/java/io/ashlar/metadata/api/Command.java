@@ -33,6 +33,7 @@ import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.SnapshotGroup;
+import io.ashlar.metadata.model.UnlistedMirror;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import java.time.Duration;
@@ -490,6 +491,15 @@ public sealed interface Command {
         }
     }
 
+    /**
+     * Lists a former mirror again as out of sync, so that an override can promote it. It is refused
+     * while the extent has a reachable in-sync mirror.
+     *
+     * @param process the registered process of the server that has the mirror
+     */
+    @Internal
+    record RelistMirror(Holder process, UnlistedMirror mirror) implements Command {}
+
     /** Records that a device has failed, or is online again. */
     record ReportDevice(ServerId server, DeviceId device, boolean failed) implements Command {}
 
@@ -570,8 +580,9 @@ public sealed interface Command {
     /**
      * Declares a mirror authoritative at an operator's request, after the mirrors with the extent's
      * last writes are permanently lost (guarantee P6 in protocol.md). The command is refused if the
-     * extent can be served without an override. It ends the volume's lease, so a coordinator that
-     * is still waiting for the lost mirrors must acquire a new one.
+     * extent can be served without an override, or if the mirror lacks blocks altogether. It ends
+     * the volume's lease, so a coordinator that is still waiting for the lost mirrors must acquire
+     * a new one.
      *
      * @param setVersion the version of the in-sync set that the operator saw
      * @param mirror the mirror to promote; if it is already in sync, the other reachable in-sync
@@ -588,6 +599,13 @@ public sealed interface Command {
             String reason,
             long atMillis)
             implements Command {}
+
+    /**
+     * An override that also accepts a mirror which lacks blocks altogether. They read as zeros, or
+     * from the parent of a clone. A mirror that does not exist is created empty.
+     */
+    @Internal
+    record OverrideWithZeros(OverrideInSync override) implements Command {}
 
     /** Internal to the leader: ends a server's session. */
     record ExpireServer(ServerId server, long nonce) implements Command {}

@@ -8,6 +8,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotKey;
+import io.ashlar.metadata.model.UnlistedMirror;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -169,6 +170,19 @@ public sealed interface Query {
      * @param after the {@code next} value of the previous page; 0 for the first page
      */
     record ListInSyncMirrors(DeviceId device, long after) implements Query {}
+
+    /** Lists the mirrors on a server whose extents have no reachable in-sync mirror. */
+    @Internal
+    record ListOverrideCandidates(ServerId server) implements Query {}
+
+    /** Selects the unlisted mirrors that a recovery may need, so that they must not be deleted. */
+    @Internal
+    record SelectNeededMirrors(List<UnlistedMirror> mirrors) implements Query {
+        /** Copies the list. */
+        public SelectNeededMirrors {
+            mirrors = List.copyOf(mirrors);
+        }
+    }
 
     /**
      * Lists volumes that have no coordinator but need one, and that this server should take over. A

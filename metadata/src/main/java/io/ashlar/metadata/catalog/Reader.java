@@ -78,6 +78,8 @@ public final class Reader {
                     MaintenanceProgress.answer(tables, group.view(), q.server());
             case Query.ListMirrors q -> MirrorLists.answer(tables, q);
             case Query.ListInSyncMirrors q -> MirrorLists.inSync(tables, q);
+            case Query.ListOverrideCandidates q -> MirrorLists.candidates(tables, q);
+            case Query.SelectNeededMirrors q -> MirrorLists.needed(tables, group.view(), q);
             case Query.ListNeglected(ServerId server) ->
                     new Answer.Volumes(
                             CoordinatorWork.needingCoordinator(tables, group.view(), server));

@@ -68,6 +68,7 @@ final class AnswerCodec {
                     p.getTablePartBuilder()
                             .addAllRows(a.rows().stream().map(TableRowCodec::encode).toList())
                             .setLast(a.last());
+            case Answer.Mirrors a -> p.setMirrors(RecoveryCodec.encode(a));
             case Answer.InSyncMirrors a ->
                     p.getInSyncMirrorsBuilder()
                             .addAllMirrors(RollbackCodec.encodeMirrors(a.mirrors()))
@@ -132,6 +133,7 @@ final class AnswerCodec {
                                     .map(TableRowCodec::decode)
                                     .toList(),
                             p.getTablePart().getLast());
+            case MIRRORS -> RecoveryCodec.decode(p.getMirrors());
             case IN_SYNC_MIRRORS ->
                     new Answer.InSyncMirrors(
                             RollbackCodec.decodeMirrors(p.getInSyncMirrors().getMirrorsList()),

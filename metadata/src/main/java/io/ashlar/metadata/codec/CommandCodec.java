@@ -135,6 +135,8 @@ public final class CommandCodec {
             case Command.ReturnServer c ->
                     p.getReturnServerBuilder().setServer(c.server().name()).setNonce(c.nonce());
             case Command.OverrideInSync c -> p.setOverrideInSync(override(c));
+            case Command.OverrideWithZeros c -> p.setOverrideWithZeros(override(c.override()));
+            case Command.RelistMirror c -> p.setRelistMirror(RecoveryCodec.encode(c));
             case Command.FormCluster c ->
                     p.getFormClusterBuilder().setCluster(IdCodec.uuid(c.cluster().value()));
             case Command.EnterMaintenance c -> p.setEnterMaintenance(MaintenanceCodec.encode(c));
@@ -292,6 +294,9 @@ public final class CommandCodec {
                             new ServerId(p.getReturnServer().getServer()),
                             p.getReturnServer().getNonce());
             case OVERRIDE_IN_SYNC -> override(p.getOverrideInSync());
+            case OVERRIDE_WITH_ZEROS ->
+                    new Command.OverrideWithZeros(override(p.getOverrideWithZeros()));
+            case RELIST_MIRROR -> RecoveryCodec.decode(p.getRelistMirror());
             case FORM_CLUSTER ->
                     new Command.FormCluster(IdCodec.cluster(p.getFormCluster().getCluster()));
             case ENTER_MAINTENANCE -> MaintenanceCodec.decode(p.getEnterMaintenance());
@@ -417,7 +422,7 @@ public final class CommandCodec {
                 .build();
     }
 
-    private static Command override(Requests.OverrideInSync p) {
+    private static Command.OverrideInSync override(Requests.OverrideInSync p) {
         return new Command.OverrideInSync(
                 new ExtentId(p.getExtent()),
                 p.getSetVersion(),

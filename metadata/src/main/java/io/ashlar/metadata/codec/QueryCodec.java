@@ -83,6 +83,8 @@ public final class QueryCodec {
                     p.getWantReconnectBuilder().setVolume(q.volume()).setNumber(q.number());
             case Query.ShowMaintenance q -> p.setShowMaintenance(q.server().name());
             case Query.ListReplanned q -> p.setListReplanned(q.server().name());
+            case Query.ListOverrideCandidates q -> p.setListOverrideCandidates(q.server().name());
+            case Query.SelectNeededMirrors q -> p.setSelectNeededMirrors(RecoveryCodec.encode(q));
             case Query.ListInSyncMirrors q ->
                     p.getListInSyncMirrorsBuilder()
                             .setDevice(IdCodec.device(q.device()))
@@ -141,6 +143,12 @@ public final class QueryCodec {
                     new Ask.Of(new Query.ShowMaintenance(new ServerId(p.getShowMaintenance())));
             case LIST_REPLANNED ->
                     new Ask.Of(new Query.ListReplanned(new ServerId(p.getListReplanned())));
+            case LIST_OVERRIDE_CANDIDATES ->
+                    new Ask.Of(
+                            new Query.ListOverrideCandidates(
+                                    new ServerId(p.getListOverrideCandidates())));
+            case SELECT_NEEDED_MIRRORS ->
+                    new Ask.Of(RecoveryCodec.decode(p.getSelectNeededMirrors()));
             case LIST_IN_SYNC_MIRRORS ->
                     new Ask.Of(
                             new Query.ListInSyncMirrors(

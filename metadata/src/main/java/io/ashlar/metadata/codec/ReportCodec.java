@@ -9,10 +9,12 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.SpaceDemand;
 import io.ashlar.metadata.model.UnreadableRange;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.proto.Requests;
 import java.time.Duration;
+import java.util.Optional;
 
 /** Encodes and decodes the heartbeat reports of servers, and the problems derived from them. */
 final class ReportCodec {
@@ -82,6 +84,7 @@ final class ReportCodec {
 
     private static Requests.ServerLoad encode(ServerLoad load) {
         Requests.ServerLoad.Builder p = Requests.ServerLoad.newBuilder().setCopying(load.copying());
+        load.check().map(RecoveryCodec::encode).ifPresent(p::setCheck);
         for (ServerLoad.DeviceLatency d : load.devices()) {
             p.addDevicesBuilder()
                     .setDevice(IdCodec.device(d.device()))
@@ -129,7 +132,9 @@ final class ReportCodec {
                                         r.getOffset(),
                                         r.getLength(),
                                         r.getInherited()))
-                        .toList());
+                        .toList(),
+                SpaceDemand.NONE,
+                p.hasCheck() ? Optional.of(RecoveryCodec.decode(p.getCheck())) : Optional.empty());
     }
 
     private static ServerReport.VolumeUse decode(Requests.VolumeUse p) {

@@ -4,6 +4,7 @@ import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The part of a {@link ServerReport} that describes the server's load. Servers below the feature
@@ -14,6 +15,8 @@ import java.util.List;
  * @param copying whether the server copies mirrors, or has copies queued
  * @param unreadable the data that blocks its copies, in at most {@link #MAX_UNREADABLE} ranges
  * @param demand its background work that needs space
+ * @param check what it has found by comparing its mirrors with the tables; empty if it runs an
+ *     earlier version
  */
 @Internal
 public record ServerLoad(
@@ -21,7 +24,8 @@ public record ServerLoad(
         List<MirrorSize> mirrors,
         boolean copying,
         List<UnreadableRange> unreadable,
-        SpaceDemand demand) {
+        SpaceDemand demand,
+        Optional<MirrorCheck> check) {
 
     /** The maximum number of mirrors in a report, which bounds the size of a heartbeat. */
     public static final int MAX_MIRRORS = 256;
@@ -59,31 +63,36 @@ public record ServerLoad(
             List<MirrorSize> mirrors,
             boolean copying,
             List<UnreadableRange> unreadable) {
-        this(devices, mirrors, copying, unreadable, SpaceDemand.NONE);
+        this(devices, mirrors, copying, unreadable, SpaceDemand.NONE, Optional.empty());
     }
 
     /** Returns a copy with these latencies. */
     public ServerLoad withDevices(List<DeviceLatency> next) {
-        return new ServerLoad(next, mirrors, copying, unreadable, demand);
+        return new ServerLoad(next, mirrors, copying, unreadable, demand, check);
     }
 
     /** Returns a copy with these mirror sizes. */
     public ServerLoad withMirrors(List<MirrorSize> next) {
-        return new ServerLoad(devices, next, copying, unreadable, demand);
+        return new ServerLoad(devices, next, copying, unreadable, demand, check);
     }
 
     /** Returns a copy with this copy activity. */
     public ServerLoad withCopying(boolean next) {
-        return new ServerLoad(devices, mirrors, next, unreadable, demand);
+        return new ServerLoad(devices, mirrors, next, unreadable, demand, check);
     }
 
     /** Returns a copy with these unreadable ranges. */
     public ServerLoad withUnreadable(List<UnreadableRange> next) {
-        return new ServerLoad(devices, mirrors, copying, next, demand);
+        return new ServerLoad(devices, mirrors, copying, next, demand, check);
     }
 
     /** Returns a copy with this demand for space. */
     public ServerLoad withDemand(SpaceDemand next) {
-        return new ServerLoad(devices, mirrors, copying, unreadable, next);
+        return new ServerLoad(devices, mirrors, copying, unreadable, next, check);
+    }
+
+    /** Returns a copy with this check. */
+    public ServerLoad withCheck(MirrorCheck next) {
+        return new ServerLoad(devices, mirrors, copying, unreadable, demand, Optional.of(next));
     }
 }

@@ -46,6 +46,8 @@ import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.LossHistory;
 import io.ashlar.metadata.model.MaintenanceWindow;
+import io.ashlar.metadata.model.MirrorCheck;
+import io.ashlar.metadata.model.MirrorContent;
 import io.ashlar.metadata.model.MirrorMove;
 import io.ashlar.metadata.model.MoveView;
 import io.ashlar.metadata.model.NewsKind;
@@ -69,6 +71,7 @@ import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
@@ -79,6 +82,7 @@ import io.ashlar.metadata.model.SparedIds;
 import io.ashlar.metadata.model.StoredOperation;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.metadata.model.UnlistedMirror;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeLimits;
@@ -232,6 +236,22 @@ final class Samples {
                     new SnapshotKey(VOLUME, new SnapshotId(9)),
                     "a backup",
                     1_795_000_000_000L);
+
+    private static final UnlistedMirror UNLISTED =
+            new UnlistedMirror(new MirrorId(301), VOLUME, new ExtentId(302), DEVICE);
+
+    private static final MirrorCheck CHECK =
+            new MirrorCheck(
+                    Set.of(DEVICE),
+                    Map.of(
+                            new MirrorId(1),
+                            MirrorContent.COMPLETE,
+                            new MirrorId(2),
+                            MirrorContent.INHERITING,
+                            new MirrorId(3),
+                            MirrorContent.PARTIAL,
+                            new MirrorId(4),
+                            MirrorContent.MISSING));
 
     private Samples() {}
 
@@ -548,7 +568,11 @@ final class Samples {
                 new Command.UpdateRewrite(VOLUME, UUID_1, REWRITE.progress(), List.of(4096L, 0L)),
                 new Command.EndRewrite(VOLUME, UUID_1, RewriteRow.End.FINISHED),
                 new Command.HoldSnapshot(HOLD, true),
-                new Command.ReleaseHold(UUID_1));
+                new Command.ReleaseHold(UUID_1),
+                new Command.RelistMirror(HOLDER, UNLISTED),
+                new Command.OverrideWithZeros(
+                        new Command.OverrideInSync(
+                                UNLISTED.extent(), 4, UNLISTED.mirror(), "ann", "image", 5)));
     }
 
     private static final ServerReport REPORT =
@@ -651,7 +675,14 @@ final class Samples {
                 new Ask.Of(new Query.ListRewrites(Optional.empty(), Optional.empty())),
                 new Ask.Of(new Query.ListHolds(Optional.of(VOLUME))),
                 new Ask.Of(new Query.ListHolds(Optional.empty())),
-                new Ask.Of(new Query.ListPublished("nqn.host")));
+                new Ask.Of(new Query.ListPublished("nqn.host")),
+                new Ask.Of(new Query.ListOverrideCandidates(SERVER)),
+                new Ask.Of(new Query.SelectNeededMirrors(List.of(UNLISTED))),
+                new Ask.Of(
+                        new Query.Heartbeat(
+                                SERVER,
+                                7,
+                                ServerReport.NONE.withLoad(ServerLoad.NONE.withCheck(CHECK)))));
     }
 
     static List<Reply> replies() {
@@ -990,6 +1021,7 @@ final class Samples {
                                                 List.of(
                                                         new NvmePort(
                                                                 new HostPort("10.0.0.1", 4420),
-                                                                7)))))));
+                                                                7)))))),
+                new Reply.Answered(new Answer.Mirrors(List.of(UNLISTED.mirror()))));
     }
 }

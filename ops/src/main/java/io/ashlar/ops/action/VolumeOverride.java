@@ -5,6 +5,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Command.OverrideInSync;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query.ListServers;
@@ -17,12 +18,14 @@ import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.report.OverrideReport;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Lets an operator declare that a stale mirror, one that has missed writes, is in sync. It can also
@@ -30,6 +33,8 @@ import java.util.stream.Collectors;
  * (property P6 in protocol.md).
  */
 public final class VolumeOverride {
+
+    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(30);
 
     private final MetadataClient metadata;
     private final String volume;
@@ -47,22 +52,52 @@ public final class VolumeOverride {
         return report(view, extent(view), false);
     }
 
-    /** Applies the override. It is refused if the in-sync set changes concurrently. */
-    public OverrideReport accept(String operator, String reason) {
+    /** Says which blocks the mirror lacks, if its server has reported that it lacks any. */
+    public Optional<String> defect() {
+        VolumeView view = view();
+        return Answers.expect(metadata.ask(new ListServers(true)), Answer.Servers.class)
+                .reports()
+                .values()
+                .stream()
+                .flatMap(report -> report.load().check().stream())
+                .flatMap(check -> Stream.ofNullable(check.candidates().get(chosen)))
+                .flatMap(content -> content.defect(view.volume()).stream())
+                .map(defect -> "mirror %s %s, so the override is refused without --accept-zeros".formatted(chosen, defect))
+                .findFirst();
+    }
+
+    /**
+     * Applies the override. It is refused if the in-sync set changes concurrently.
+     *
+     * @param acceptZeros whether to promote the mirror even if it lacks blocks altogether
+     */
+    public OverrideReport accept(String operator, String reason, boolean acceptZeros) {
         VolumeView view = view();
         ExtentRow extent = extent(view);
         OverrideReport report = report(view, extent, true);
-        Answers.expect(
-                metadata.submit(
-                        new OverrideInSync(
-                                extent.id(),
-                                extent.setVersion(),
-                                chosen,
-                                operator,
-                                reason,
-                                System.currentTimeMillis())),
-                Answer.Done.class);
+        OverrideInSync override =
+                new OverrideInSync(
+                        extent.id(), extent.setVersion(), chosen, operator, reason, System.currentTimeMillis());
+        Command command = acceptZeros ? new Command.OverrideWithZeros(override) : override;
+        Polling polling = new Polling();
+        Answer answer = metadata.submit(command);
+        while (awaitsReport(answer, report) && !polling.exceeds(REPORT_TIMEOUT)) {
+            polling.pause();
+            answer = metadata.submit(command);
+        }
+        Answers.expect(answer, Answer.Done.class);
         return report;
+    }
+
+    /** Whether the mirror's server is up, and may not have reported the mirror's content yet. */
+    private boolean awaitsReport(Answer answer, OverrideReport report) {
+        return answer instanceof Answer.Rejected no
+                && no.code() == ErrorCode.UNAVAILABLE
+                && report.mirrors().stream()
+                        .anyMatch(m ->
+                                m.id() == chosen.value()
+                                        && m.serverState() == ServerState.ALIVE
+                                        && m.deviceState() == DeviceState.ONLINE);
     }
 
     private VolumeView view() {
@@ -76,7 +111,7 @@ public final class VolumeOverride {
                 .orElseThrow(() ->
                         new StorageException(
                                 ErrorCode.NOT_FOUND,
-                                "volume '%s' has no mirror %s; 'ashlar volume show%s' lists them"
+                                "volume '%s' has no mirror %s; 'ashlar volume show%s' lists them, and 'ashlar volume list --deleted' lists deleted volumes that had the same name"
                                         .formatted(
                                                 volume,
                                                 chosen,

@@ -234,7 +234,8 @@ final class VolumeCommands {
             @Parameters(paramLabel = "NAME") String name,
             @Option(
                             names = "--deleted",
-                            description = "Also finds a deleted volume whose snapshots were kept.")
+                            description =
+                                    "Also finds a deleted volume that is kept for its snapshots or their clones.")
                     boolean deleted) {
         session.print(
                 session.withClient(metadata -> {
@@ -581,13 +582,24 @@ final class VolumeCommands {
                             names = "--accept-loss",
                             description =
                                     "Promotes the mirror, and accepts the loss of the writes that it lacks.")
-                    boolean accept) {
+                    boolean accept,
+            @Option(
+                            names = "--accept-zeros",
+                            description =
+                                    "With --accept-loss: also promotes a mirror that is missing, was never copied completely, or is from before a flatten. The blocks that it lacks read as zeros.")
+                    boolean acceptZeros) {
+        Warnings warnings = new Warnings(session, progress);
         OverrideReport report =
                 session.withClient(metadata -> {
                     VolumeOverride override = new VolumeOverride(metadata, name, mirror);
-                    return accept ? override.accept(operator, reason) : override.explain();
+                    if (accept) {
+                        return override.accept(operator, reason, acceptZeros);
+                    }
+                    override.defect().ifPresent(warnings);
+                    return override.explain();
                 });
         session.print(report);
+        warnings.succeeded();
         return report.done() ? 0 : 1;
     }
 

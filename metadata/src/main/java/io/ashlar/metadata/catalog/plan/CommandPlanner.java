@@ -94,12 +94,14 @@ public final class CommandPlanner {
             case Command.ReportDevice c -> ServerPlans.report(tables, c);
             case Command.RecordFlushes c -> RollbackPlans.recordFlushes(tables, c);
             case Command.ReportRollback c -> RollbackPlans.reportRollback(tables, c);
+            case Command.RelistMirror c -> RollbackPlans.relist(tables, c);
             case Command.ExpireServer c -> ServerPlans.expire(tables, c);
             case Command.ReturnServer c -> ServerPlans.markReturned(tables, c);
             case Command.AcquireLease c -> LeasePlans.acquire(tables, leader, c);
             case Command.ReleaseLease c -> LeasePlans.release(tables, c);
             case Command.ChangeMembers c -> MemberPlans.change(c);
-            case Command.OverrideInSync c -> OverridePlans.override(tables, c);
+            case Command.OverrideInSync c -> OverridePlans.override(tables, leader, c);
+            case Command.OverrideWithZeros c -> OverridePlans.override(tables, leader, c);
             case Command.FormCluster c -> formCluster(tables, c);
             case Command.EnterMaintenance c -> MaintenancePlans.enter(tables, leader, c);
             case Command.ExitMaintenance c -> MaintenancePlans.exit(tables, c);

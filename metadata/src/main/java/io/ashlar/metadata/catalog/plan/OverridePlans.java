@@ -8,11 +8,14 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.Availability;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Lease;
+import io.ashlar.metadata.model.MirrorContent;
 import io.ashlar.metadata.model.OverrideRecord;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +23,7 @@ import java.util.List;
 /**
  * Validates an operator's override, and turns it into a log event. An override replaces an extent's
  * in-sync set after its members are lost, and may lose writes (guarantee P6 in protocol.md). It is
- * refused while a reachable in-sync mirror can serve the volume without data loss.
+ * refused while a reachable in-sync mirror can serve the volume without data loss, and if the chosen mirror lacks blocks, unless the operator accepts that too.
  */
 final class OverridePlans {
 
@@ -29,7 +32,15 @@ final class OverridePlans {
 
     private OverridePlans() {}
 
-    static Decision override(TablesView tables, Command.OverrideInSync c) {
+    static Decision override(TablesView tables, LeaderView leader, Command.OverrideInSync c) {
+        return override(tables, leader, c, false);
+    }
+
+    static Decision override(TablesView tables, LeaderView leader, Command.OverrideWithZeros c) {
+        return override(tables, leader, c.override(), true);
+    }
+
+    private static Decision override(TablesView tables, LeaderView leader, Command.OverrideInSync c, boolean acceptZeros) {
         checkText("operator", c.operator(), MAX_OPERATOR);
         checkText("reason", c.reason(), MAX_REASON);
         ExtentRow row =
@@ -50,7 +61,14 @@ final class OverridePlans {
         List<MirrorId> kept = kept(tables, row, c.mirror());
         List<MirrorId> abandoned = new ArrayList<>(row.inSync());
         abandoned.removeAll(kept);
-        Lease lease = tables.volumes().get(row.volume()).orElseThrow().lease();
+        VolumeRow volume = tables.volumes().get(row.volume()).orElseThrow();
+        if (!row.current().contains(c.mirror())) {
+            PromotionCheck check = new PromotionCheck(tables, leader, volume, row);
+            if (check.examine(c.mirror(), acceptZeros) == MirrorContent.MISSING) {
+                abandoned.add(c.mirror()); // both kept and abandoned: it is created anew
+            }
+        }
+        Lease lease = volume.lease();
         return new Proposed(
                 new Event.Overridden(
                         row.volume(),

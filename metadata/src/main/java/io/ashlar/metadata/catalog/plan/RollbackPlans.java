@@ -1,22 +1,28 @@
 package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.RecoveryRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.RollbackRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentFlush;
+import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.InSyncMirror;
+import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.UnlistedMirror;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
- * Validates the two commands with which servers help to detect rollbacks, and turns them into log
- * events. With the first, a coordinator reports up to which write each of its extents is flushed.
- * With the second, a server reports that its mirrors were restored to an older state (protocol.md,
+ * Validates the commands with which servers help to detect rollbacks and to recover from them, and
+ * turns them into log events. A coordinator reports up to which write each of its extents is flushed.
+ * A server reports that its mirrors were restored to an older state, or that it still has a former mirror (protocol.md,
  * "Rolled-back servers").
  */
 final class RollbackPlans {
@@ -50,6 +56,44 @@ final class RollbackPlans {
         return members.isEmpty()
                 ? new Decision.Answered(new Answer.Done())
                 : new Decision.Proposed(new Event.MirrorsRolledBack(device.id(), members));
+    }
+
+    /**
+     * Lists a former mirror again, as out of sync and retiring, so that an override can promote it.
+     * The repair planner removes it once it is no longer needed.
+     */
+    static Decision relist(TablesView tables, Command.RelistMirror c) {
+        UnlistedMirror found = c.mirror();
+        ServerRow server = ServerPlans.process(tables, c.process().server(), c.process().nonce());
+        DeviceRow device = ServerPlans.device(tables, server.id(), found.device());
+        ExtentRow extent =
+                RecoveryRule.extentOf(tables, found)
+                        .orElseThrow(() -> new Refusal(ErrorCode.NOT_FOUND, "no extent with id " + found.extent()));
+        if (extent.mirrors().contains(found.mirror())) {
+            return new Decision.Answered(new Answer.Done());
+        }
+        if (!tables.cluster().knownMirrors().has(found.mirror().value())
+                || tables.locations().get(found.mirror()).isPresent()) {
+            throw new Refusal(
+                    ErrorCode.INVALID,
+                    "mirror %s is not a former mirror of extent %s".formatted(found.mirror(), extent.id()));
+        }
+        if (!RecoveryRule.isUnavailable(tables, extent)) {
+            throw new Refusal(
+                    ErrorCode.CONFLICT, "extent %s has a reachable in-sync mirror".formatted(extent.id()));
+        }
+        return new Decision.Proposed(
+                new Event.MirrorsPlanned(
+                        extent.id(),
+                        extent.planVersion(),
+                        with(extent.mirrors(), found.mirror()),
+                        with(extent.retiring(), found.mirror()),
+                        tables.cluster().next(),
+                        List.of(new LocationRow(found.mirror(), extent.id(), server.id(), device.id()))));
+    }
+
+    private static List<MirrorId> with(List<MirrorId> mirrors, MirrorId another) {
+        return Stream.concat(mirrors.stream(), Stream.of(another)).toList();
     }
 
     private static void checkSize(List<?> items, int max) {

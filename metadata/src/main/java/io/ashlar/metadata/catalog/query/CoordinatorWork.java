@@ -9,6 +9,7 @@ import io.ashlar.metadata.catalog.rules.FlattenRule;
 import io.ashlar.metadata.catalog.rules.KeyHolders;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.LeaseRule;
+import io.ashlar.metadata.catalog.rules.RecoveryRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.CoordinatorChoice;
 import io.ashlar.metadata.model.ExtentRow;
@@ -50,7 +51,8 @@ public final class CoordinatorWork {
     }
 
     /**
-     * Returns the servers for which {@link #needingCoordinator} or {@link #replanned} has a volume.
+     * Returns the servers for which {@link #needingCoordinator} or {@link #replanned} has a volume,
+     * and those that must report the content of a mirror that an override could promote.
      */
     public static Set<ServerId> serversWithWork(TablesView tables, LeaderView leader) {
         Set<VolumeId> snapshotting = withPlannedSnapshots(tables);
@@ -65,6 +67,7 @@ public final class CoordinatorWork {
                             .filter(_ -> isReplanned(tables, volume, snapshotting))
                             .ifPresent(holder -> servers.add(holder.server()));
                 });
+        RecoveryRule.candidates(tables).forEach(at -> servers.add(at.server()));
         return servers;
     }
 

@@ -9,13 +9,18 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.EndedSnapshots;
+import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.RecoveryRule;
 import io.ashlar.metadata.catalog.rules.RollbackRule;
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.InSyncMirror;
+import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.MirrorCheck;
 import io.ashlar.metadata.model.SnapshotKey;
+import io.ashlar.metadata.model.UnlistedMirror;
 import io.ashlar.metadata.model.VolumeExtent;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
@@ -113,6 +118,25 @@ public final class MirrorLists {
             snapshots.computeIfAbsent(key.volume(), _ -> new TreeSet<>()).add(key.snapshot());
         }
         return snapshots;
+    }
+
+    /** Lists the first mirrors on a server that an override could promote. */
+    public static Answer candidates(TablesView tables, Query.ListOverrideCandidates q) {
+        return new Answer.Mirrors(
+                RecoveryRule.candidates(tables).stream()
+                        .filter(at -> at.server().equals(q.server()))
+                        .limit(MirrorCheck.MAX_CANDIDATES)
+                        .map(LocationRow::mirror)
+                        .toList());
+    }
+
+    /** Selects the unlisted mirrors that their server must not delete. */
+    public static Answer needed(TablesView tables, LeaderView leader, Query.SelectNeededMirrors q) {
+        return new Answer.Mirrors(
+                q.mirrors().stream()
+                        .filter(found -> RecoveryRule.isNeeded(tables, leader, found))
+                        .map(UnlistedMirror::mirror)
+                        .toList());
     }
 
     public static Answer inSync(TablesView tables, Query.ListInSyncMirrors q) {

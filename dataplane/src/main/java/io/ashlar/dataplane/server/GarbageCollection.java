@@ -1,0 +1,233 @@
+package io.ashlar.dataplane.server;
+
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.time.Durations;
+import io.ashlar.dataplane.shard.HostedMirror;
+import io.ashlar.dataplane.shard.Placements;
+import io.ashlar.dataplane.shard.Shard;
+import io.ashlar.dataplane.store.log.LogStore;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Notice;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.MirrorContent;
+import io.ashlar.metadata.model.UnlistedMirror;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Frees the mirrors and snapshots that the mapping tables no longer have, unless a recovery may need
+ * them (mapping-tables.md, "Garbage collection"). Those with ids that the tables have not assigned
+ * yet are kept too, because the tables may have been restored from an old copy. Runs on one thread.
+ */
+final class GarbageCollection {
+
+    private static final Logger LOG = LoggerFactory.getLogger(GarbageCollection.class);
+
+    /** The interval of the full mirror listing, which runs even if nothing was deleted. */
+    private static final Duration LIST_PLACED = Duration.ofMinutes(1);
+
+    /**
+     * The time added to the interval of the full listing for each listed mirror, to bound the load
+     * on the metadata leader.
+     */
+    private static final Duration PER_MIRROR = Duration.ofMillis(20);
+
+    private final Holder self;
+    private final MetadataClient client;
+    private final List<Shard> shards;
+    private final Placements placements;
+    private final List<LogStore> devices;
+    private final OverrideCandidates candidates;
+    private final MirrorRollbackCheck rollbacks;
+    private final Notices.Topic ended;
+    private long snapshotsEnded = -1;
+    private long mirrorsGone = -1;
+    private long nextList = System.nanoTime();
+    private volatile int devicesListed;
+
+    /** The unlisted mirrors that are kept for now. Each run examines them again. */
+    private List<UnlistedMirror> kept = List.of();
+
+    GarbageCollection(
+            Holder self,
+            MetadataClient client,
+            List<Shard> shards,
+            Placements placements,
+            List<LogStore> devices,
+            OverrideCandidates candidates,
+            MirrorRollbackCheck rollbacks,
+            Notices notices) {
+        this.rollbacks = rollbacks;
+        this.self = self;
+        this.client = client;
+        this.shards = shards;
+        this.placements = placements;
+        this.devices = devices;
+        this.candidates = candidates;
+        this.ended = notices.topic(Notice::ended);
+    }
+
+    /** Whether the unlisted mirrors of every open device have been examined. Thread-safe. */
+    boolean coversAllDevices() {
+        return devicesListed >= devices.size();
+    }
+
+    /**
+     * Frees what has been removed since the last run. Does nothing until all open devices have been
+     * checked for a rollback, because a rolled-back mirror on one may need data on another.
+     */
+    void run() {
+        List<LogStore> stores = List.copyOf(devices);
+        if (!rollbacks.covers(stores)) {
+            return;
+        }
+        int open = stores.size();
+        // The full listing also finds snapshots that were taken or copied during their deletion.
+        if (System.nanoTime() - nextList >= 0 || open > devicesListed) {
+            follow(new Query.ListMirrors(self.server()))
+                    .filter(placed -> placed.knownMirrors().any())
+                    .ifPresent(placed -> {
+                        Duration pause =
+                                LIST_PLACED.plus(
+                                        Durations.times(PER_MIRROR, placed.mirrors().size(), 1));
+                        nextList = System.nanoTime() + pause.toNanos();
+                        devicesListed = open;
+                    });
+        } else if (kept.isEmpty()) {
+            ended.ifChanged(this::followChanges);
+        } else {
+            followChanges();
+        }
+    }
+
+    private boolean followChanges() {
+        return follow(new Query.ListMirrors(self.server(), snapshotsEnded, mirrorsGone, true))
+                .isPresent();
+    }
+
+    private Optional<Answer.MirrorsOn> follow(Query.ListMirrors query) {
+        if (!(client.ask(query) instanceof Answer.MirrorsOn placed)) {
+            return Optional.empty();
+        }
+        if (placed.knownMirrors().any() || !placed.ended().isEmpty() || !kept.isEmpty()) {
+            free(placed);
+        }
+        // Last, so that the next run gets the same changes again after a failure.
+        snapshotsEnded = placed.snapshotsEnded();
+        mirrorsGone = placed.mirrorsGone();
+        return Optional.of(placed);
+    }
+
+    private void free(Answer.MirrorsOn placed) {
+        Map<MirrorId, HostedMirror> hosted = HostedMirrors.read(shards);
+        Set<MirrorId> listed = new HashSet<>(placed.mirrors());
+        List<UnlistedMirror> unlisted =
+                placed.knownMirrors().any()
+                        ? hosted.values().stream()
+                                .filter(m -> !listed.contains(m.id()))
+                                .filter(m -> placed.knownMirrors().has(m.id().value()))
+                                .map(GarbageCollection::unlisted)
+                                .toList()
+                        : kept;
+        Set<MirrorId> needed = needed(unlisted);
+        NeededParents parents = parents(hosted, needed);
+        List<UnlistedMirror> undecided = new ArrayList<>();
+        for (UnlistedMirror mirror : unlisted) {
+            if (needed.contains(mirror.mirror())) {
+                if (!relist(mirror)) {
+                    undecided.add(mirror);
+                }
+            } else if (parents.has(mirror.volume())) {
+                undecided.add(mirror);
+            } else {
+                drop(mirror);
+            }
+        }
+        kept = undecided;
+        freeSnapshots(placed, listed, parents);
+    }
+
+    private static UnlistedMirror unlisted(HostedMirror mirror) {
+        return new UnlistedMirror(
+                mirror.id(), mirror.label().volume(), mirror.label().extent(), mirror.device());
+    }
+
+    private Set<MirrorId> needed(List<UnlistedMirror> unlisted) {
+        Set<MirrorId> needed = new HashSet<>();
+        for (int from = 0; from < unlisted.size(); from += UnlistedMirror.MAX_PER_QUERY) {
+            int to = Math.min(unlisted.size(), from + UnlistedMirror.MAX_PER_QUERY);
+            needed.addAll(
+                    MirrorQueries.ask(
+                            client, new Query.SelectNeededMirrors(unlisted.subList(from, to))));
+        }
+        return needed;
+    }
+
+    /** Returns the parents of the mirrors that an operator may have to promote or export. */
+    private NeededParents parents(Map<MirrorId, HostedMirror> hosted, Set<MirrorId> needed) {
+        List<HostedMirror> clones =
+                hosted.values().stream()
+                        .filter(mirror -> mirror.content() == MirrorContent.INHERITING)
+                        .toList();
+        Set<MirrorId> wanted = new HashSet<>(needed);
+        if (!clones.isEmpty()) {
+            wanted.addAll(candidates.list());
+        }
+        return new NeededParents(
+                clones.stream().filter(clone -> wanted.contains(clone.id())).toList(),
+                hosted.values());
+    }
+
+    /** Returns whether the tables list the mirror again. */
+    private boolean relist(UnlistedMirror mirror) {
+        boolean listed = client.submit(new Command.RelistMirror(self, mirror)) instanceof Answer.Done;
+        if (listed) {
+            LOG.warn(
+                    "keeping the former mirror {} of volume {}: its extent has no reachable in-sync mirror",
+                    mirror.mirror(),
+                    mirror.volume());
+        }
+        return listed;
+    }
+
+    private void drop(UnlistedMirror mirror) {
+        LOG.info("dropping mirror {}: it is not placed here any more", mirror.mirror());
+        Shard shard = placements.of(mirror.volume());
+        shard.execute(() -> {
+            shard.mirrors().drop(mirror.mirror());
+            placements.forget(mirror.mirror());
+        });
+    }
+
+    private void freeSnapshots(Answer.MirrorsOn placed, Set<MirrorId> listed, NeededParents parents) {
+        Answer.MirrorsOn spared =
+                new Answer.MirrorsOn(
+                        placed.mirrors(),
+                        placed.knownMirrors(),
+                        parents.addedTo(placed.snapshots()),
+                        placed.knownSnapshots(),
+                        placed.snapshotsEnded(),
+                        placed.mirrorsGone(),
+                        parents.removedFrom(placed.ended()));
+        for (Shard shard : shards) {
+            shard.execute(() -> {
+                if (spared.knownSnapshots().any()) {
+                    shard.mirrors().keepSnapshots(listed, spared);
+                }
+                if (!spared.ended().isEmpty()) {
+                    shard.mirrors().dropSnapshots(spared.ended());
+                }
+            });
+        }
+    }
+}

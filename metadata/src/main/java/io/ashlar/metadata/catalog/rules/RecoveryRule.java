@@ -1,0 +1,82 @@
+package io.ashlar.metadata.catalog.rules;
+
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.UnlistedMirror;
+import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides which out-of-date mirrors an operator may need for an override (protocol.md, "Overrides").
+ */
+public final class RecoveryRule {
+
+    private RecoveryRule() {}
+
+    /** Whether no in-sync mirror of the extent is reachable, other than rolled-back ones. */
+    public static boolean isUnavailable(TablesView tables, ExtentRow extent) {
+        return extent.current().stream().noneMatch(m -> Availability.isOnline(tables, m));
+    }
+
+    /** Returns the reachable mirrors of the unavailable extents that have ever been served, in the order of the extents. */
+    public static List<LocationRow> candidates(TablesView tables) {
+        Availability availability = new Availability(tables, Set.of());
+        List<LocationRow> found = new ArrayList<>();
+        tables.unsettled()
+                .scan((id, _) -> {
+                    ExtentRow extent = tables.extents().get(id).orElseThrow();
+                    if (!extent.history().isEmpty() && extent.current().stream().noneMatch(availability::has)) {
+                        extent.mirrors().stream()
+                                .filter(availability::has)
+                                .forEach(m -> found.add(tables.locations().get(m).orElseThrow()));
+                    }
+                });
+        return found;
+    }
+
+    /** Returns the extent of which an unlisted mirror is a copy, unless it was removed. */
+    public static Optional<ExtentRow> extentOf(TablesView tables, UnlistedMirror found) {
+        return tables.extents().get(found.extent()).filter(e -> e.volume().equals(found.volume()));
+    }
+
+    /**
+     * Whether a server must keep an unlisted mirror, because no other mirror is known to have the
+     * extent's data.
+     */
+    public static boolean isNeeded(TablesView tables, LeaderView leader, UnlistedMirror found) {
+        return extentOf(tables, found)
+                .filter(extent ->
+                        extent.mirrors().contains(found.mirror())
+                                || extent.overridden()
+                                || extent.current().stream()
+                                        .noneMatch(m -> isChecked(tables, leader, m)))
+                .isPresent();
+    }
+
+    /**
+     * Whether an in-sync mirror is reachable and known not to be rolled back. A restored server
+     * registers before it reports the rollback, so its mirrors briefly look healthy. A server of an
+     * earlier version does not report its checks, and is trusted.
+     */
+    private static boolean isChecked(TablesView tables, LeaderView leader, MirrorId mirror) {
+        LocationRow at = tables.locations().get(mirror).orElseThrow();
+        return Availability.isOnline(tables, mirror)
+                && report(leader, at.server())
+                        .filter(report ->
+                                report.load()
+                                        .check()
+                                        .map(check -> check.devices().contains(at.device()))
+                                        .orElse(true))
+                        .isPresent();
+    }
+
+    private static Optional<ServerReport> report(LeaderView leader, ServerId server) {
+        return Optional.ofNullable(leader.reports().get(server));
+    }
+}
