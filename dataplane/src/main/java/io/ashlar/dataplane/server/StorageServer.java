@@ -131,6 +131,7 @@ public final class StorageServer implements AutoCloseable {
         MetadataControl control = closing(new MetadataControl(client, self));
         CoordinatorMetrics notes = new CoordinatorMetrics(metrics.registry());
         CopyShare copies = new CopyShare(config.resyncBytesPerSecond());
+        copies.flattens().manage();
         Local local =
                 new Local(
                         cluster,
@@ -244,6 +245,14 @@ public final class StorageServer implements AutoCloseable {
                 new MirrorRollbackCheck(rollbacks, placements, hosted, devices::directory, notices);
         OverrideCandidates candidates =
                 new OverrideCandidates(config.server(), client, () -> HostedMirrors.read(shards));
+        SpaceGrants space =
+                new SpaceGrants(
+                        config.server(),
+                        client,
+                        devices.stores(),
+                        copies.flattens(),
+                        notices::work);
+        Runnable pollSpace = tasks.whileNeeded(MAINTENANCE, space::due, "space", space::poll);
         Supplier<ServerReport> report =
                 () ->
                         new ServerReport(
@@ -258,20 +267,28 @@ public final class StorageServer implements AutoCloseable {
                                         .withDevices(serverMetrics.takeLatencies())
                                         .withMirrors(serverMetrics.mirrorSizes())
                                         .withUnreadable(serverMetrics.unreadable())
-                                        .withCheck(new MirrorCheck(rollbackCheck.checkedDevices(), candidates.contents()))
-.withCopying(copies.pollDemand()));
+                                        .withCheck(
+                                                new MirrorCheck(
+                                                        rollbackCheck.checkedDevices(),
+                                                        candidates.contents()))
+                                        .withDemand(space.demand())
+                                        .withCopying(copies.pollDemand()));
         tasks.withDelay(
                 HEARTBEAT,
                 _ -> HEARTBEAT,
                 "heartbeat",
-                () ->
-                        stopIfReplaced(() ->
-                                notices.heard(
-                                        registration.heartbeat(
-                                                report.get(),
-                                                handover -> handOver(placements, handover),
-                                                reconnections::heard,
-                                                followPlans))));
+                () -> {
+                    stopIfReplaced(() ->
+                            notices.heard(
+                                    registration.heartbeat(
+                                            report.get(),
+                                            handover -> handOver(placements, handover),
+                                            reconnections::heard,
+                                            followPlans)));
+                    if (space.due()) {
+                        pollSpace.run();
+                    }
+                });
         tasks.withDelay(
                 FlushReports.INTERVAL,
                 control.flushes()::pause,
@@ -293,8 +310,17 @@ public final class StorageServer implements AutoCloseable {
         }
         collectGarbage(
                 new GarbageCollection(
-                        self, client, shards, placements, devices.stores(), candidates, rollbackCheck, notices),
-                candidates, notices, tasks);
+                        self,
+                        client,
+                        shards,
+                        placements,
+                        devices.stores(),
+                        candidates,
+                        rollbackCheck,
+                        notices),
+                candidates,
+                notices,
+                tasks);
         tasks.every(REPORT_DEVICES, "devices", maintenance::reportFailedDevices);
         tasks.every(READ_METRICS, "metrics", () -> serverMetrics.poll(maintenance.slowDevices()));
         ScrubReports reports = new ScrubReports(client, placements);
@@ -437,7 +463,10 @@ public final class StorageServer implements AutoCloseable {
      * run, which may find a better candidate among the unlisted mirrors.
      */
     private static void collectGarbage(
-            GarbageCollection garbage, OverrideCandidates candidates, Notices notices, PeriodicTasks tasks) {
+            GarbageCollection garbage,
+            OverrideCandidates candidates,
+            Notices notices,
+            PeriodicTasks tasks) {
         tasks.withDelay(
                 DROP_UNPLACED,
                 _ -> garbage.coversAllDevices() ? DROP_UNPLACED : MAINTENANCE,

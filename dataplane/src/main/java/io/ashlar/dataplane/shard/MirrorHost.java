@@ -303,7 +303,7 @@ public final class MirrorHost {
 
         @Override
         public long roomBytes() {
-            return device.roomBytes();
+            return device.roomBytes(mirror);
         }
 
         @Override

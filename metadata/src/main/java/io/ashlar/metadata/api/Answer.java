@@ -16,6 +16,7 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Hold;
 import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.MirrorReservation;
 import io.ashlar.metadata.model.MoveView;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.NvmePort;
@@ -511,6 +512,22 @@ public sealed interface Answer {
      * @param events the highest {@code Event.level()} that the peer can apply
      */
     record Abilities(int events) implements Answer {}
+
+    /**
+     * The space of background work on one server.
+     *
+     * @param reservations what its devices must keep for rewrites
+     * @param flattens the flattens that it may run, each with the free space that it must leave
+     */
+    @Internal
+    record Space(List<MirrorReservation> reservations, Map<VolumeId, Long> flattens)
+            implements Answer {
+        /** Copies the collections. */
+        public Space {
+            reservations = List.copyOf(reservations);
+            flattens = Map.copyOf(flattens);
+        }
+    }
 
     /**
      * A server's progress into or out of maintenance mode. Each list has volume names, sorted.

@@ -268,6 +268,10 @@ public sealed interface Query {
     /** Asks what remains to be done before a server can be stopped, or after it has returned. */
     record ShowMaintenance(ServerId server) implements Query {}
 
+    /** Asks what space is reserved on a server and granted to it. Answered with {@code Space}. */
+    @Internal
+    record ShowSpace(ServerId server) implements Query {}
+
     /**
      * Lists the volumes and snapshots that are published to an NVMe host. Answered with {@code
      * Subsystems}. It omits the publications that have their number in the subsystem's NQN.

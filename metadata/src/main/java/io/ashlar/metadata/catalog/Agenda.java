@@ -8,6 +8,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.catalog.query.CoordinatorWork;
+import io.ashlar.metadata.catalog.query.ServerSpace;
 import io.ashlar.metadata.catalog.rules.EndedSnapshots;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ServerRow;
@@ -27,8 +28,8 @@ import java.util.Set;
  * queries to repeat. The summary is computed once for all servers, in one pass over the extents
  * that may need work.
  *
- * @param called the servers that must take over a volume, or reread the rows of a volume that they
- *     coordinate
+ * @param called the servers that must take over a volume, reread the rows of a volume that they
+ *     coordinate, or keep space for a rewrite
  * @param serversSince the log index at which the leader last saw the servers table change
  * @param ended the total number of mirrors and snapshots removed so far
  * @param snapshotsEnded the number of snapshots removed so far
@@ -89,8 +90,9 @@ public record Agenda(
                                         ? last.serversSince
                                         : Math.max(appliedIndex, last.serversSince + 1))
                         .orElse(appliedIndex);
-        return new Agenda(
-                CoordinatorWork.serversWithWork(tables, observed.view()),
+        Set<ServerId> called = new HashSet<>(CoordinatorWork.serversWithWork(tables, observed.view()));
+        called.addAll(ServerSpace.reserving(tables));
+        return new Agenda(called,
                 servers,
                 since,
                 tables.tally().mirrorsGone() + tables.cluster().snapshotsEnded(),

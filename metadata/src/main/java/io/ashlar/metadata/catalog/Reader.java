@@ -13,6 +13,7 @@ import io.ashlar.metadata.catalog.query.MaintenanceProgress;
 import io.ashlar.metadata.catalog.query.MirrorLists;
 import io.ashlar.metadata.catalog.query.OperationLists;
 import io.ashlar.metadata.catalog.query.Problems;
+import io.ashlar.metadata.catalog.query.ServerSpace;
 import io.ashlar.metadata.catalog.query.SnapshotLists;
 import io.ashlar.metadata.catalog.query.SubsystemLists;
 import io.ashlar.metadata.catalog.query.VolumeLists;
@@ -74,6 +75,7 @@ public final class Reader {
             case Query.ListJobs q -> JobLists.answer(tables, group.view(), q);
             case Query.RunnerHeartbeat q -> JobLists.answer(tables, group.view(), q);
             case Query.ListServers q -> servers(tables, group, q.details());
+            case Query.ShowSpace q -> ServerSpace.answer(tables, group.view(), q.server());
             case Query.ShowMaintenance q ->
                     MaintenanceProgress.answer(tables, group.view(), q.server());
             case Query.ListMirrors q -> MirrorLists.answer(tables, q);

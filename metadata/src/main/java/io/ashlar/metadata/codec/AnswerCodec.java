@@ -34,6 +34,7 @@ final class AnswerCodec {
             case Answer.Snapshots a ->
                     p.getSnapshotsBuilder()
                             .addAllSnapshots(a.snapshots().stream().map(RowCodec::encode).toList());
+            case Answer.Space a -> p.setSpace(SpaceCodec.encode(a));
             case Answer.MaintenanceStatus a -> p.setMaintenanceStatus(MaintenanceCodec.encode(a));
             case Answer.Subsystems a -> p.setSubsystems(NvmeCodec.encode(a));
             case Answer.Published a -> p.setPublished(NvmeCodec.encode(a));
@@ -108,6 +109,7 @@ final class AnswerCodec {
                             p.getSnapshots().getSnapshotsList().stream()
                                     .map(RowCodec::decode)
                                     .toList());
+            case SPACE -> SpaceCodec.decode(p.getSpace());
             case MAINTENANCE_STATUS -> MaintenanceCodec.decode(p.getMaintenanceStatus());
             case SUBSYSTEMS -> NvmeCodec.decode(p.getSubsystems());
             case PUBLISHED -> NvmeCodec.published(p.getPublished());

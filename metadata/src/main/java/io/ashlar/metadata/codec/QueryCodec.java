@@ -81,6 +81,7 @@ public final class QueryCodec {
             }
             case Query.WantReconnect q ->
                     p.getWantReconnectBuilder().setVolume(q.volume()).setNumber(q.number());
+            case Query.ShowSpace q -> p.setShowSpace(q.server().name());
             case Query.ShowMaintenance q -> p.setShowMaintenance(q.server().name());
             case Query.ListReplanned q -> p.setListReplanned(q.server().name());
             case Query.ListOverrideCandidates q -> p.setListOverrideCandidates(q.server().name());
@@ -139,6 +140,7 @@ public final class QueryCodec {
                                     p.getIncremental()));
             case LIST_NEGLECTED ->
                     new Ask.Of(new Query.ListNeglected(new ServerId(p.getListNeglected())));
+            case SHOW_SPACE -> new Ask.Of(new Query.ShowSpace(new ServerId(p.getShowSpace())));
             case SHOW_MAINTENANCE ->
                     new Ask.Of(new Query.ShowMaintenance(new ServerId(p.getShowMaintenance())));
             case LIST_REPLANNED ->

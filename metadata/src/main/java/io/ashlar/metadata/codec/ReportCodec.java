@@ -85,6 +85,9 @@ final class ReportCodec {
     private static Requests.ServerLoad encode(ServerLoad load) {
         Requests.ServerLoad.Builder p = Requests.ServerLoad.newBuilder().setCopying(load.copying());
         load.check().map(RecoveryCodec::encode).ifPresent(p::setCheck);
+        if (!load.demand().equals(SpaceDemand.NONE)) {
+            p.setDemand(SpaceCodec.encode(load.demand()));
+        }
         for (ServerLoad.DeviceLatency d : load.devices()) {
             p.addDevicesBuilder()
                     .setDevice(IdCodec.device(d.device()))
@@ -133,7 +136,7 @@ final class ReportCodec {
                                         r.getLength(),
                                         r.getInherited()))
                         .toList(),
-                SpaceDemand.NONE,
+                SpaceCodec.decode(p.getDemand()),
                 p.hasCheck() ? Optional.of(RecoveryCodec.decode(p.getCheck())) : Optional.empty());
     }
 

@@ -16,7 +16,9 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.model.MirrorMove;
+import io.ashlar.metadata.model.MirrorReservation;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.ServerReport.DeviceSpace;
 import io.ashlar.metadata.model.SpaceDemand;
 import io.ashlar.metadata.model.SpaceLimits;
@@ -89,8 +91,8 @@ class SpaceRuleTest {
         cluster.run(2);
     }
 
-    private SpaceRule rule() {
-        return SpaceRule.of(cluster.tables, cluster.leader());
+    private Answer.Space grants(int server) {
+        return (Answer.Space) cluster.catalog.ask(new Query.ShowSpace(server(server)));
     }
 
     /** Creates an empty volume whose only mirror is on server 3. */
@@ -280,6 +282,27 @@ class SpaceRuleTest {
         assertEquals(Optional.empty(), shortage(clone, 0));
     }
 
+    @Test
+    void aRewriteReservesAgainstAllOtherWork() {
+        VolumeRow other = volumeOnServer3("other");
+        VolumeRow volume = volumeOnServer3("rewritten");
+        RewriteAttempt attempt = new RewriteAttempt(cluster.tables, volume.id());
+        for (Command step : List.of(attempt.start(RewriteAttempt.BACKUP, true), attempt.update(RewriteProgress.Phase.PREPARING, 300 * MIB, 100 * MIB, ""))) {
+            Answer answer = cluster.catalog.submit(step);
+            assertFalse(answer instanceof Answer.Rejected, answer::toString);
+        }
+
+        assertEquals(Optional.empty(), shortage(volume, 250));
+        assertTrue(shortage(other, 51).isPresent());
+        MirrorId mirror = cluster.mirrorOn(volume.extents().getFirst(), 30);
+        assertEquals(List.of(new MirrorReservation(device(30), mirror, 300 * MIB, 200 * MIB)), grants(3).reservations());
+        assertEquals(List.of(), grants(1).reservations());
+        assertTrue(Agenda.of(cluster.tables, Observed.NOTHING, 0, Optional.empty()).called().contains(server(3)));
+
+        lose(2);
+        assertEquals(List.of(), onServer3());
+    }
+
     private Optional<String> shortage(VolumeRow volume, long mebibytes) {
         return SpaceRule.shortage(
                 cluster.tables, cluster.leader(), volume, List.of(mebibytes * MIB));
@@ -291,13 +314,13 @@ class SpaceRuleTest {
         VolumeRow second = volumeOnServer3("second");
 
         reportFlattens(flatten(second, 200, false), flatten(first, 200, false));
-        assertEquals(Set.of(first.id()), rule().grantedFlattens().keySet());
+        assertEquals(Set.of(first.id()), grants(3).flattens().keySet());
         assertProblem(
                 Problem.WAITS_FOR_SPACE,
                 "the flatten of volume 'second' waits for space: it needs 200MiB");
 
         reportFlattens(flatten(second, 200, true), flatten(first, 200, false));
-        assertEquals(Set.of(second.id()), rule().grantedFlattens().keySet());
+        assertEquals(Set.of(second.id()), grants(3).flattens().keySet());
     }
 
     @Test
@@ -305,11 +328,11 @@ class SpaceRuleTest {
         VolumeRow clone = volumeOnServer3("clone");
 
         reportFlattens(flatten(clone, 280, false));
-        assertEquals(Set.of(), rule().grantedFlattens().keySet());
+        assertEquals(Set.of(), grants(3).flattens().keySet());
         reportFlattens(flatten(clone, 280, true));
-        assertEquals(Set.of(clone.id()), rule().grantedFlattens().keySet());
+        assertEquals(Set.of(clone.id()), grants(3).flattens().keySet());
         reportFlattens(flatten(clone, 290, true));
-        assertEquals(Set.of(), rule().grantedFlattens().keySet());
+        assertEquals(Set.of(), grants(3).flattens().keySet());
     }
 
     @Test
@@ -323,6 +346,6 @@ class SpaceRuleTest {
 
         lose(2);
         assertEquals(2, onServer3().size());
-        assertEquals(Set.of(), rule().grantedFlattens().keySet());
+        assertEquals(Set.of(), grants(3).flattens().keySet());
     }
 }

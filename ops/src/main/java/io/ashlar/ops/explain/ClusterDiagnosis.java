@@ -54,6 +54,7 @@ public final class ClusterDiagnosis {
         Optional.ofNullable(diagnosis.causes.get(new Cause.TooFewCopies()))
                 .ifPresent(impact ->
                         all.add(Explanation.of("cluster", List.of(impact.waitingWrites()), "")));
+        SpaceDiagnosis.of(cluster.problems()).ifPresent(all::add);
         BackupDiagnosis.of(cluster.problems()).ifPresent(all::add);
         all.sort(Comparator.comparing(Explanation::urgency));
         return List.copyOf(all);

@@ -7,9 +7,6 @@ import java.util.Optional;
 /** Diagnoses the repairs, resyncs and flattens that wait for free space. */
 final class SpaceDiagnosis {
 
-    /** What the cluster does about a mirror whose copy has no space. */
-    static final String COPY_WAITS = "The copy waits until there is enough free space.";
-
     private SpaceDiagnosis() {}
 
     /**

@@ -215,8 +215,13 @@ public final class VolumeDiagnosis {
                                         problem.message(),
                                         "Reads of that block fail.",
                                         "")));
+        spaceWait().ifPresent(findings::add);
         findings.addAll(BackupDiagnosis.of(cluster.problems(), VolumeReference.of(view)));
         return findings;
+    }
+
+    private Optional<Finding> spaceWait() {
+        return SpaceDiagnosis.of(cluster.problems(), VolumeReference.of(view));
     }
 
     private static Finding schedule(Problem problem) {
@@ -425,6 +430,9 @@ public final class VolumeDiagnosis {
     }
 
     private String replaced(ServerId gone) {
+        if (spaceWait().isPresent() && !cluster.inMaintenance(gone)) {
+            return "The mirror is not rebuilt completely until there is enough free space.";
+        }
         if (isRetiring(gone)) {
             return "A replacement mirror is being built on another server.";
         }
@@ -458,6 +466,12 @@ public final class VolumeDiagnosis {
     }
 
     private String copying(ServerId target) {
+        if (cluster.reports().stream()
+                .flatMap(report -> report.load().demand().refused().stream())
+                .flatMap(copy -> Optional.ofNullable(view.locations().get(copy.mirror())).stream())
+                .anyMatch(at -> at.server().equals(target))) {
+            return "The resync waits until there is enough free space.";
+        }
         return view.volume()
                 .lease()
                 .holder()

@@ -1,6 +1,7 @@
 package io.ashlar.ops.explain;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
@@ -272,6 +273,26 @@ class ExplanationTest {
                 troubles::toString);
         assertEquals(1, ClusterDiagnosis.of(cluster(), List.of(view())).size());
         assertEquals(Urgency.AT_RISK, volume().urgency());
+    }
+
+    @Test
+    void saysThatARepairHasNoSpace() {
+        expire(holderOf(1));
+        for (int number = 1; number <= 3; number++) {
+            var space =
+                    new ServerReport.DeviceSpace(new DeviceId(new UUID(4, number)), GIB, GIB / 20);
+            catalog.ask(
+                    new Query.Heartbeat(
+                            server(number),
+                            number,
+                            new ServerReport("1", List.of(), List.of(space))));
+        }
+
+        String volume = volume().toString();
+        assertTrue(volume.contains("the repair of volume 'db' waits for space: it needs"), volume);
+        assertFalse(volume.contains("the mirror is rebuilt on another server"), volume);
+        String all = ClusterDiagnosis.of(cluster(), List.of(view())).toString();
+        assertTrue(all.contains("wait for space"), all);
     }
 
     /** The replacement is a new device at the same path. */

@@ -7,6 +7,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MirrorMove;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerReport.DeviceSpace;
@@ -59,13 +60,15 @@ public final class SpaceRule {
     private final Map<VolumeId, Long> grantedFlattens = new HashMap<>();
     private final Map<VolumeId, String> waitingFlattens = new TreeMap<>();
 
-    private SpaceRule(TablesView tables, LeaderView leader) {
+    /** Counts all reservations except that of the {@code asking} volume's rewrite. */
+    private SpaceRule(TablesView tables, LeaderView leader, Optional<VolumeRow> asking) {
         this.tables = tables;
         this.sizes = new ReportedSizes(tables, leader.reports());
         for (ServerReport report : leader.reports().values()) {
             report.devices().forEach(space -> spaces.put(space.device(), space));
         }
         if (!spaces.isEmpty()) {
+ reserveRewrites(Set.copyOf(asking.map(VolumeRow::extents).orElse(List.of())));
             tables.unsettled()
                     .page(new ExtentId(1), new ExtentId(Long.MAX_VALUE), MAX_UNSETTLED)
                     .forEach(at -> reserveCopies(tables.extents().get(at.getKey()).orElseThrow()));
@@ -80,7 +83,7 @@ public final class SpaceRule {
 
     /** Finds the reservations of all work in flight. */
     public static SpaceRule of(TablesView tables, LeaderView leader) {
-        return new SpaceRule(tables, leader);
+        return new SpaceRule(tables, leader, Optional.empty());
     }
 
     /** Whether a device has so little free space that scheduled snapshots are deleted. */
@@ -105,11 +108,20 @@ public final class SpaceRule {
      */
     public static Optional<String> shortage(
             TablesView tables, LeaderView leader, VolumeRow volume, List<Long> bytesByExtent) {
-        SpaceRule rule = new SpaceRule(tables, leader);
+        SpaceRule rule = new SpaceRule(tables, leader, Optional.of(volume));
         return rule.byDevice(volume, bytesByExtent).entrySet().stream()
                 .filter(need -> need.getValue() > rule.available(need.getKey(), ALL))
                 .findFirst()
                 .map(need -> rule.describe(need.getKey(), need.getValue()));
+    }
+
+    private void reserveRewrites(Set<ExtentId> except) {
+        RewriteRule.reservations(tables).forEach((mirror, reservation) -> {
+            LocationRow at = tables.locations().get(mirror).orElseThrow();
+            if (!except.contains(at.extent())) {
+                reserve(Work.REWRITE, at.device(), reservation.remainingBytes());
+            }
+        });
     }
 
     /** A retiring mirror counts too, because the next plan may keep it. */

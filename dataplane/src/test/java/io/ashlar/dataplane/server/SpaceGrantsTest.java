@@ -1,0 +1,117 @@
+package io.ashlar.dataplane.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.Await;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.RewriteProgress;
+import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.RewriteSource;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeView;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks that real servers follow what the leader has reserved and granted. */
+@Timeout(180)
+@Tag("long")
+class SpaceGrantsTest {
+
+    private static final int ENOSPC = 28;
+    private static final int MIB = 1 << 20;
+    private static final RewriteSource BACKUP =
+            new RewriteSource(RewriteSource.Kind.RESTORE, "db@monday", "1", 0, "/store", "", false);
+
+    @TempDir private Path directory;
+
+    private static void submit(TestCluster cluster, Command command) {
+        Answer answer = cluster.client().submit(command);
+        assertFalse(answer instanceof Answer.Rejected, answer::toString);
+    }
+
+    private static VolumeView view(TestCluster cluster, String volume) {
+        return ((Answer.Volume) cluster.client().ask(new Query.ShowVolume(volume))).view();
+    }
+
+    private static boolean written(NbdClient client) throws IOException {
+        try {
+            client.write(0, NbdClient.nonZero(4096));
+            return true;
+        } catch (NbdClient.Refused refused) {
+            assertEquals(ENOSPC, refused.error());
+            return false;
+        }
+    }
+
+    /** Starts a rewrite that reserves more than any device has, and returns how to end it. */
+    private static Command reserveEverything(TestCluster cluster) {
+        cluster.createVolume("rewritten", MIB);
+        VolumeId volume = view(cluster, "rewritten").volume().id();
+        UUID id = UUID.randomUUID();
+        RewriteProgress.Undo undo = RewriteProgress.Undo.NONE;
+        RewriteRow row = RewriteRow.of(volume, id, BACKUP, "until-rewrite", undo, id, "a test");
+        submit(cluster, new Command.StartRewrite(row, 0, false));
+        RewriteProgress progress =
+                new RewriteProgress(
+                        1, RewriteProgress.Phase.WRITING, undo, List.of(1L << 40), List.of(0L), "");
+        submit(cluster, new Command.UpdateRewrite(volume, id, progress, List.of()));
+        return new Command.EndRewrite(volume, id, RewriteRow.End.FINISHED);
+    }
+
+    private static void snapshotAndClone(TestCluster cluster) {
+        List<Command.WantedSnapshot> wanted = List.of(new Command.WantedSnapshot("db", "monday"));
+        submit(cluster, new Command.PlanSnapshots(UUID.randomUUID(), wanted, 0));
+        Await.until(
+                "the snapshot is taken",
+                60,
+                () -> view(cluster, "db").snapshots().stream().allMatch(SnapshotRow::taken));
+        submit(
+                cluster,
+                new Command.CloneSnapshot(
+                        UUID.randomUUID(), "db", "monday", "clone", 0, new VolumePolicy(3, 2)));
+    }
+
+    private static boolean flattenWaits(TestCluster cluster) {
+        return ((Answer.Servers) cluster.client().ask(new Query.ListServers(true)))
+                .problems().stream()
+                        .filter(problem -> problem.kind().equals(Problem.WAITS_FOR_SPACE))
+                        .anyMatch(problem -> problem.subject().equals("clone"));
+    }
+
+    @Test
+    void clientsAndFlattensLeaveTheSpaceOfARewriteUntilItEnds() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory)) {
+            cluster.createVolume("db", MIB);
+            try (NbdClient client = cluster.connect("server-1", "db")) {
+                assertTrue(written(client));
+                snapshotAndClone(cluster);
+
+                Command end = reserveEverything(cluster);
+                Await.until("a client's write is refused", 60, () -> !written(client));
+                client.trim(0, MIB);
+                submit(cluster, new Command.FlattenVolume(view(cluster, "clone").volume().id()));
+                Await.until("the flatten says why it waits", 60, () -> flattenWaits(cluster));
+
+                submit(cluster, end);
+                Await.until("the client writes again", 60, () -> written(client));
+                Await.until(
+                        "the clone is flattened",
+                        60,
+                        () -> view(cluster, "clone").volume().origin().isEmpty());
+            }
+        }
+    }
+}

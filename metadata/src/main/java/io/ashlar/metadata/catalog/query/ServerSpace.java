@@ -1,0 +1,59 @@
+package io.ashlar.metadata.catalog.query;
+
+import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.RewriteRule;
+import io.ashlar.metadata.catalog.rules.SpaceRule;
+import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.MirrorReservation;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.SpaceDemand;
+import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Tells servers what space to keep for rewrites, and which of their flattens may copy. */
+public final class ServerSpace {
+
+    private ServerSpace() {}
+
+    public static Answer.Space answer(TablesView tables, LeaderView leader, ServerId server) {
+        List<MirrorReservation> reservations = new ArrayList<>();
+        new TreeMap<>(RewriteRule.reservations(tables))
+                .forEach((mirror, reserved) -> {
+                    LocationRow at = tables.locations().get(mirror).orElseThrow();
+                    if (at.server().equals(server)) {
+                        reservations.add(
+                                new MirrorReservation(
+                                        at.device(),
+                                        mirror,
+                                        reserved.totalBytes(),
+                                        reserved.remainingBytes()));
+                    }
+                });
+        List<VolumeId> asking =
+                leader.reports().getOrDefault(server, ServerReport.NONE).load().demand().flattens().stream()
+                        .map(SpaceDemand.Flatten::volume)
+                        .toList();
+        Map<VolumeId, Long> granted = new HashMap<>();
+        if (!asking.isEmpty()) {
+            granted.putAll(SpaceRule.of(tables, leader).grantedFlattens());
+            granted.keySet().retainAll(asking);
+        }
+        return new Answer.Space(reservations, granted);
+    }
+
+    /** Returns the servers that must keep space for a rewrite. */
+    public static Set<ServerId> reserving(TablesView tables) {
+        return RewriteRule.reservations(tables).keySet().stream()
+                .map(mirror -> tables.locations().get(mirror).orElseThrow().server())
+                .collect(Collectors.toSet());
+    }
+}
