@@ -1,8 +1,8 @@
 """The mixed fault scenario: `ops/faults mixed`. ops/docs/internals/testing.md describes it.
 
 The model, without I/O:   content, image, volume, capture, deck
-The system under test:    disk, cluster, commands, connection, csi, api
-The workload and faults:  client, operations, csi_operations, api_operations,
-                          faults, rollbacks, composites (steps)
+The system under test:    disk, device_log, network, cluster, commands, connection, csi, api
+The workload and faults:  client, operations, csi_operations, api_operations, rewrites,
+                          faults, damage, space, placement, rollbacks, composites (steps)
 The test harness:         main, scenario, load, task, checks, world, threads, journal, errors
 """

@@ -1,9 +1,14 @@
 """Runs ashlar commands."""
 
+import contextlib
+import functools
 import json
+import os
 import pathlib
+import signal
 import subprocess
 import time
+from collections.abc import Callable
 from typing import Any
 
 from .cluster import METADATA
@@ -26,10 +31,14 @@ class Commands:
         self._running: set[subprocess.Popen[str]] = set()
         self.usual_seconds = 1.0  # average command duration, used to time faults
 
-    def attempt(self, *words: object, kill_after: float | None = None) -> Json:
-        """Runs a command once; raises Unavailable with its message if it fails."""
+    def attempt(self, *words: object, kill_after: float | None = None,
+                kill_when: Callable[[int], bool] | None = None) -> Json:
+        """Runs a command once; raises Unavailable with its message if it fails.
+
+        It is killed after `kill_after` seconds, or when `kill_when` holds for its process id.
+        """
         self._threads.check()
-        return self._run(words, kill_after)
+        return self._run(words, kill_after, kill_when)
 
     def diagnose(self, *words: object) -> Json:
         """Runs a diagnostic command after a violation, when `attempt` would refuse to run it."""
@@ -45,7 +54,8 @@ class Commands:
             answer: Json = json.loads(failure.output)
             return answer
 
-    def _run(self, words: tuple[object, ...], kill_after: float | None) -> Json:
+    def _run(self, words: tuple[object, ...], kill_after: float | None,
+             kill_when: Callable[[int], bool] | None = None) -> Json:
         line, started = " ".join(map(str, words)), time.monotonic()
         self._journal.note(f"command: {line} ...")
         with subprocess.Popen(
@@ -53,6 +63,8 @@ class Commands:
                  "-o", "json", *map(str, words)], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                 stderr=subprocess.PIPE, text=True, start_new_session=True) as process:
             self._running.add(process)
+            if kill_when:
+                self._threads.start(functools.partial(self._kill_when, process, kill_when))
             try:
                 out, error = process.communicate(timeout=kill_after or LIMIT)
             except subprocess.TimeoutExpired:
@@ -71,6 +83,15 @@ class Commands:
         self.usual_seconds += (min(5, time.monotonic() - started) - self.usual_seconds) / 8
         answer: Json = json.loads(out or "{}")
         return answer
+
+    def _kill_when(self, process: "subprocess.Popen[str]", due: Callable[[int], bool]) -> None:
+        while process.poll() is None:
+            with contextlib.suppress(OSError):  # a process or thread has just ended
+                if due(process.pid):
+                    os.killpg(process.pid, signal.SIGKILL)  # with the programs that it has started
+                    self._journal.count("outcomes", "commands killed halfway")
+                    return
+            time.sleep(0.005)
 
     def require(self, *words: object) -> Json:
         """Runs an idempotent command in a cluster without faults."""

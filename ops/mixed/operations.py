@@ -67,7 +67,7 @@ def create_with(task: Task, size: int, extent: int, mirrors: int, encrypted: boo
     """Creates an empty volume."""
     name = name or task.name("v")
     task.command("volume", "create", name, "--size", size, "--extent-size", extent,
-                 "--mirrors", mirrors, *_master_key(task, encrypted), done_if="ALREADY_EXISTS",
+                 "--mirrors", mirrors, *key_options(task, encrypted), done_if="ALREADY_EXISTS",
                  api=Request("POST", "/v1/volumes", {
                      "name": name, "size": size, "extentSize": extent, "encrypted": encrypted,
                      "policy": {"mirrors": mirrors}}))
@@ -286,29 +286,29 @@ def revert(task: Task, volume: Volume) -> None:
 
 @operation()
 def incremental_backup(task: Task, volume: Volume, base: str | None = None) -> None:
-    _back_up(task, volume, base or snapshot(task, volume))
-    _restore_as_new_volume(task, volume, *_back_up(task, volume))
+    back_up(task, volume, base or snapshot(task, volume))
+    _restore_as_new_volume(task, volume, *back_up(task, volume))
 
 
 @operation(exclusive=True)
 def restore_over_volume(task: Task, volume: Volume) -> None:
-    backup, image = _back_up(task, volume)
+    backup, image = back_up(task, volume)
     _overwrite(task, volume, image, "backup", "restore", backup, "--to", volume.name, "--overwrite",
                *store_options(task, volume))
 
 
 @operation()
 def restore_to_file(task: Task, volume: Volume) -> None:
-    check_backup(task, volume, *_back_up(task, volume))
+    check_backup(task, volume, *back_up(task, volume))
 
 
 @operation()
 def full_backup(task: Task, volume: Volume) -> None:
     """A full backup must be restorable without any pack of the previous backup."""
     store = task.name("store")
-    _back_up(task, volume, store=store)
+    back_up(task, volume, store=store)
     earlier = _packs(task, volume, store, "*")
-    backup, image = _back_up(task, volume, store=store, full=True)
+    backup, image = back_up(task, volume, store=store, full=True)
     for pack in earlier:
         pack.unlink(missing_ok=True)
     check_backup(task, volume, backup, image, store)
@@ -322,7 +322,7 @@ def repair_backup(task: Task, volume: Volume) -> None:
 
     def attempt() -> None:
         task.write(volume)
-        backup, image = _back_up(task, volume, store=store)
+        backup, image = back_up(task, volume, store=store)
         for pack in _packs(task, volume, store, "*-data-*"):
             if zeroed:
                 pack.write_bytes(bytes(pack.stat().st_size))
@@ -347,7 +347,7 @@ def repair_backup(task: Task, volume: Volume) -> None:
 @operation()
 def delete_backup(task: Task, volume: Volume) -> None:
     """Either of two backups that share packs is deleted, and the other is restored."""
-    backups = [_back_up(task, volume), _back_up(task, volume)]
+    backups = [back_up(task, volume), back_up(task, volume)]
     task.rng.shuffle(backups)
     (deleted, _), kept = backups
     task.command("backup", "delete", deleted, "--yes", *store_options(task, volume),
@@ -360,8 +360,8 @@ def delete_backup(task: Task, volume: Volume) -> None:
 
 @operation()
 def prune_backups(task: Task, volume: Volume) -> None:
-    _back_up(task, volume)
-    newest = _back_up(task, volume)
+    back_up(task, volume)
+    newest = back_up(task, volume)
     task.command("backup", "prune", volume.name, "--keep", 1, *store_options(task, volume))
     task.command("backup", "verify", volume.name, *store_options(task, volume))
     _restore_as_new_volume(task, volume, *newest)
@@ -420,7 +420,7 @@ def _random_size(task: Task, mebibytes: int) -> int:
     return task.rng.randrange(mebibytes) * MIB + task.rng.choice([0, 0, 512, 4096, 77312])
 
 
-def _master_key(task: Task, encrypted: bool) -> list[object]:
+def key_options(task: Task, encrypted: bool) -> list[object]:
     return ["--master-key", task.world.cluster.key_files[0]] if encrypted else []
 
 
@@ -453,11 +453,18 @@ def _overwrite(task: Task, volume: Volume, image: Image, *words: object) -> None
     failures = task.failures
     with Capture([volume]) as capture:
         answer = task.command(*words, "--force")  # the lease of the write may not have ended yet
-    if task.failures == failures:  # else the kept snapshot may show a partial overwrite
-        if not answer.get("before"):
-            raise Violation(f"{words[0]} {words[1]} kept no snapshot of {volume.name}")
-        task.verify_snapshot(answer["before"], capture.image(volume, volume.size))
+    previous, repeated = capture.image(volume, volume.size), task.failures > failures
     volume.replace(image)
+    if answer.get("before"):
+        try:
+            task.verify_snapshot(answer["before"], previous)
+        except Violation:
+            if not repeated:
+                raise
+            # An attempt that seemed to fail may have ended. The snapshot is never a mixture.
+            task.verify_snapshot(answer["before"], volume.image.copy())
+    elif not repeated:
+        raise Violation(f"{words[0]} {words[1]} kept no snapshot of {volume.name}")
 
 
 def _store_path(task: Task, store: str) -> pathlib.Path:
@@ -479,8 +486,8 @@ def _packs(task: Task, volume: Volume, store: str, pattern: str) -> list[pathlib
     return list((_store_path(task, store) / volume.name / "packs").glob(pattern))
 
 
-def _back_up(task: Task, volume: Volume, source: str | None = None, store: str = SHARED_STORE,
-             full: bool = False) -> tuple[str, Image]:
+def back_up(task: Task, volume: Volume, source: str | None = None, store: str = SHARED_STORE,
+            full: bool = False) -> tuple[str, Image]:
     """Backs up a snapshot, or else the live volume. Returns the backup's full name and content."""
     with Capture([volume]) as capture:
         row = task.command("backup", "create", f"{volume.name}@{source}" if source else volume.name,
@@ -504,13 +511,9 @@ def check_backup(task: Task, volume: Volume, backup: str, image: Image,
 
 
 def _restore_as_new_volume(task: Task, volume: Volume, backup: str, image: Image) -> None:
+    """Repeating the command finishes a partial volume, so one that is refused must be whole."""
     name = task.name("v")
-
-    def delete_partial_volume() -> None:
-        if any(row["name"] == name for row in task.query("volume", "list")["volumes"]):
-            task.world.commands.attempt("volume", "delete", name, "--snapshots", "--force")
-
     task.command("backup", "restore", backup, "--to", name, "--mirrors", task.rng.choice([2, 3]),
-                 *_master_key(task, volume.encrypted), *store_options(task, volume),
-                 cleanup=delete_partial_volume)
+                 *key_options(task, volume.encrypted), *store_options(task, volume),
+                 done_if="ALREADY_EXISTS")
     task.verify(task.add(name, image.copy(), volume.encrypted))

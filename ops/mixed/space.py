@@ -3,11 +3,11 @@
 import threading
 import time
 
-from . import checks, operations, runner
+from . import checks, operations, rewrites, runner
 from .capture import Capture
 from .client import Client
 from .cluster import SERVERS
-from .content import MIB
+from .content import MIB, SECTOR, content
 from .errors import Violation
 from .load import Step, step
 from .task import Task
@@ -15,6 +15,7 @@ from .volume import Volume
 
 FILL = 0.8  # of each device, so that three devices cannot hold the data of four
 BALLAST_BYTES, BALLAST_EXTENT_BYTES = 256 * MIB, 4 * MIB
+IMPORT_BYTES = 64 * MIB  # its two copies exceed the free space of all devices
 SETTLED_SECONDS = 4
 
 
@@ -52,6 +53,7 @@ def repair_on_nearly_full_devices(s: Step) -> None:
         task.verify_snapshot(f"{busy.name}@{name}", capture.image(busy, busy.size))
     task.command("settings", "--repair-after", repair_after)
     world.cluster.heal()
+    _check_import_without_space(task, ballast)
     checks.await_redundancy(world)
     if oldest not in _scheduled_snapshots(task, ballast):
         raise Violation(f"{ballast.name}@{oldest} was deleted during the repair")
@@ -117,6 +119,16 @@ def _check_scheduled_backup(task: Task, volume: Volume) -> None:
     task.command("backup", "unschedule", volume.name, done_if="NOT_FOUND")
     name = task.query("volume", "show", volume.name)["lastBackup"]["name"]
     operations.check_backup(task, volume, f"{volume.name}@{name}", volume.image.copy())
+
+
+def _check_import_without_space(task: Task, volume: Volume) -> None:
+    """The step compares the volume's content afterwards."""
+    file = task.world.scratch / task.name("image")
+    file.write_bytes(content(1, range(MIB // SECTOR)) * (IMPORT_BYTES // MIB))
+    task.require_refusal("volume", "import", volume.name, file, "--force", reason="NO_SPACE")
+    file.unlink()
+    if rewrites.is_recorded(task, volume.name):
+        raise Violation(f"a refused import has left a rewrite of {volume.name}")
 
 
 def _await_new_snapshot(task: Task, volume: Volume, known: set[str]) -> str:

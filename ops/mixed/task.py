@@ -104,6 +104,19 @@ class Task:
     def query(self, *words: object) -> Json:
         return self.retry(lambda: self.world.commands.attempt(*words))
 
+    def require_refusal(self, *words: object, reason: str) -> None:
+        """The command must fail, and without a fault it must give this reason."""
+        def attempt() -> None:
+            try:
+                self.world.commands.attempt(*words)
+            except Unavailable as failure:
+                if reason not in str(failure):
+                    raise
+                self.world.journal.count("outcomes", "commands refused")
+                return
+            raise Violation(f"'{' '.join(map(str, words))}' is not refused with '{reason}'")
+        self.retry(attempt)
+
     def add(self, name: str, image: Image, encrypted: bool) -> Volume:
         volume = Volume(name, image, encrypted)
         volume.power_may_fail = self.world.power_may_fail
