@@ -9,9 +9,9 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs a short form of {@code ops/faults mixed}, which combines rollbacks, power cuts and kills
- * with snapshots, clones and backups. The full form adds mirror moves. {@code .ci/release} runs all
- * steps and operations. The history and the daemons' logs are kept in {@code target/mixed} and
- * {@code target/mixed-moves}.
+ * with snapshots, clones and backups. The full form adds mirror moves, damage, partitions, nearly
+ * full devices and interrupted rewrites. {@code .ci/release} runs all steps and operations. The
+ * history and the daemons' logs are kept in {@code target/mixed*}.
  */
 @Tag("long")
 class MixedFaultsIT {
@@ -35,6 +35,15 @@ class MixedFaultsIT {
                 "mixed-moves",
                 "reboot-in-maintenance,balance-through-kills",
                 "move-mirror,drain-device,set-min-copies,flatten");
+    }
+
+    @Test
+    @Tag("full")
+    void destroysNothingWhileItRecovers() {
+        run(
+                "mixed-recovery",
+                "damage-blocks,damage-before-move,partition-servers,partition-cluster,repair-on-nearly-full-devices",
+                "interrupt-revert,interrupt-import,interrupt-restore,interrupt-restore-as-new-volume,clone,move-mirror");
     }
 
     private static void run(String directory, String steps, String operations) {
