@@ -20,8 +20,7 @@ def damage(log: bytearray | mmap.mmap, block_class: int) -> int:
     that are damaged in different classes have no damaged block in common.
     """
     damaged = 0
-    for at in [match.start() for match in # The record types WRITE, COPY, REPAIR, RELOCATE and TAIL
-_RECORD_WITH_BLOCKS.finditer(log)]:
+    for at in [match.start() for match in _RECORD_WITH_BLOCKS.finditer(log)]:
         body, payload = _HEADER.unpack_from(log, at)
         first = at + _HEADER.size + (body + 7) // 8 * 8
         for start in range(first, min(first + payload, len(log)) - BLOCK + 1, BLOCK):
