@@ -228,6 +228,31 @@ class SpaceRuleTest {
     }
 
     @Test
+    void aNewMirrorNeedsRoomForTheRestOfARewrite() {
+        ExtentId rewritten = db.extents().getFirst();
+        RewriteAttempt attempt = new RewriteAttempt(cluster.tables, db.id());
+        assertInstanceOf(
+                Answer.Rewrites.class,
+                cluster.catalog.submit(attempt.start(RewriteAttempt.BACKUP, false)));
+        cluster.done(attempt.update(RewriteProgress.Phase.PREPARING, 200 * MIB, 0, ""));
+
+        Answer answer =
+                cluster.catalog.submit(
+                        new Command.MoveMirrors(
+                                List.of(cluster.mirrorOn(rewritten, 10)),
+                                List.of(device(30)),
+                                MirrorMove.Reason.OPERATOR));
+        assertTrue(
+                assertInstanceOf(Answer.Rejected.class, answer)
+                        .message()
+                        .contains("it needs 300MiB"));
+
+        lose(2);
+        cluster.run(30);
+        assertEquals(db.extents().subList(1, 3), onServer3());
+    }
+
+    @Test
     void aRepairCannotTakeTheSpaceOfAMove() {
         VolumeRow other = cluster.create("other", 1, TWO, () -> 200);
         cluster.copying = false;
@@ -287,7 +312,11 @@ class SpaceRuleTest {
         VolumeRow other = volumeOnServer3("other");
         VolumeRow volume = volumeOnServer3("rewritten");
         RewriteAttempt attempt = new RewriteAttempt(cluster.tables, volume.id());
-        for (Command step : List.of(attempt.start(RewriteAttempt.BACKUP, true), attempt.update(RewriteProgress.Phase.PREPARING, 300 * MIB, 100 * MIB, ""))) {
+        for (Command step :
+                List.of(
+                        attempt.start(RewriteAttempt.BACKUP, true),
+                        attempt.update(
+                                RewriteProgress.Phase.PREPARING, 300 * MIB, 100 * MIB, ""))) {
             Answer answer = cluster.catalog.submit(step);
             assertFalse(answer instanceof Answer.Rejected, answer::toString);
         }
@@ -295,9 +324,14 @@ class SpaceRuleTest {
         assertEquals(Optional.empty(), shortage(volume, 250));
         assertTrue(shortage(other, 51).isPresent());
         MirrorId mirror = cluster.mirrorOn(volume.extents().getFirst(), 30);
-        assertEquals(List.of(new MirrorReservation(device(30), mirror, 300 * MIB, 200 * MIB)), grants(3).reservations());
+        assertEquals(
+                List.of(new MirrorReservation(device(30), mirror, 300 * MIB, 200 * MIB)),
+                grants(3).reservations());
         assertEquals(List.of(), grants(1).reservations());
-        assertTrue(Agenda.of(cluster.tables, Observed.NOTHING, 0, Optional.empty()).called().contains(server(3)));
+        assertTrue(
+                Agenda.of(cluster.tables, Observed.NOTHING, 0, Optional.empty())
+                        .called()
+                        .contains(server(3)));
 
         lose(2);
         assertEquals(List.of(), onServer3());

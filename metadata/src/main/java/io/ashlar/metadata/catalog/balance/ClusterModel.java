@@ -10,6 +10,7 @@ import io.ashlar.metadata.catalog.rules.DeviceFill;
 import io.ashlar.metadata.catalog.rules.Eligibility;
 import io.ashlar.metadata.catalog.rules.KeyHolders;
 import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.RewriteRule;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.catalog.rules.SpaceRule.Work;
 import io.ashlar.metadata.model.DeviceMirror;
@@ -265,6 +266,7 @@ final class ClusterModel {
                 device,
                 siblings,
                 bytes >= 0 ? bytes : Math.min(extentBytes, meanUnreportedSize(device)),
+                RewriteRule.remainingBytes(tables, row),
                 extentBytes);
     }
 

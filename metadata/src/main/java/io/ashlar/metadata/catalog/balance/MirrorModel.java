@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param index the extent's index in its volume
  * @param siblings the devices of the extent's other mirrors
  * @param bytes the estimated space that a copy of it takes
+ * @param rewriteBytes what a rewrite has yet to store in it
  * @param extentBytes the size that it can grow to
  */
 record MirrorModel(
@@ -25,7 +26,13 @@ record MirrorModel(
         DeviceModel device,
         List<DeviceModel> siblings,
         long bytes,
+        long rewriteBytes,
         long extentBytes) {
+
+    /** Returns the space that it needs on another device. */
+    long neededBytes() {
+        return bytes + rewriteBytes;
+    }
 
     /** Whether a device is of the class that the volume requires, if it requires one. */
     boolean classAllows(DeviceModel other) {

@@ -50,7 +50,7 @@ final class MoveRule {
             return Optional.of(Obstacle.OVERCOMMITTED);
         }
         boolean optional = reason == Reason.CLASS || reason == Reason.ZONE;
-        return mirror.bytes() > target.spareAsTarget()
+        return mirror.neededBytes() > target.spareAsTarget()
                         || (optional
                                 && target.fillAsTarget() + target.share(mirror.bytes())
                                         >= NEARLY_FULL)
@@ -126,7 +126,7 @@ final class MoveRule {
                     case SPACE ->
                             "it needs %s, and %s has only %s free, part of which is kept in reserve for clients and other work"
                                     .formatted(
-                                            rounded(mirror.bytes()),
+                                            rounded(mirror.neededBytes()),
                                             closest,
                                             rounded(closest.freeAsTarget()));
                 };

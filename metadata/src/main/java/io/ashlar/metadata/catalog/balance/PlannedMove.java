@@ -10,7 +10,7 @@ record PlannedMove(MirrorModel mirror, DeviceModel target, MirrorMove.Reason rea
     void project() {
         mirror.device().expectRelease(mirror.bytes());
         mirror.device().occupy(mirror.bytes());
-        target.expectArrival(mirror.bytes());
+        target.expectArrival(mirror.neededBytes());
         target.allocate(mirror.extentBytes());
         target.occupy(mirror.bytes());
     }

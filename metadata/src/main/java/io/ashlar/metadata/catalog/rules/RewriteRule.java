@@ -6,6 +6,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Reservation;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
@@ -55,6 +56,14 @@ public final class RewriteRule {
             }
         }
         return reservations;
+    }
+
+    /** Returns what a rewrite has yet to store in each mirror of an extent, including a new one. */
+    public static long remainingBytes(TablesView tables, ExtentRow extent) {
+        return tables.rewrites()
+                .get(extent.volume())
+                .map(row -> row.progress().reservation(extent.index()).remainingBytes())
+                .orElse(0L);
     }
 
     /** Returns the reason why a volume cannot be used, if it has a rewrite. */

@@ -68,7 +68,7 @@ public final class SpaceRule {
             report.devices().forEach(space -> spaces.put(space.device(), space));
         }
         if (!spaces.isEmpty()) {
- reserveRewrites(Set.copyOf(asking.map(VolumeRow::extents).orElse(List.of())));
+            reserveRewrites(Set.copyOf(asking.map(VolumeRow::extents).orElse(List.of())));
             tables.unsettled()
                     .page(new ExtentId(1), new ExtentId(Long.MAX_VALUE), MAX_UNSETTLED)
                     .forEach(at -> reserveCopies(tables.extents().get(at.getKey()).orElseThrow()));
@@ -116,12 +116,13 @@ public final class SpaceRule {
     }
 
     private void reserveRewrites(Set<ExtentId> except) {
-        RewriteRule.reservations(tables).forEach((mirror, reservation) -> {
-            LocationRow at = tables.locations().get(mirror).orElseThrow();
-            if (!except.contains(at.extent())) {
-                reserve(Work.REWRITE, at.device(), reservation.remainingBytes());
-            }
-        });
+        RewriteRule.reservations(tables)
+                .forEach((mirror, reservation) -> {
+                    LocationRow at = tables.locations().get(mirror).orElseThrow();
+                    if (!except.contains(at.extent())) {
+                        reserve(Work.REWRITE, at.device(), reservation.remainingBytes());
+                    }
+                });
     }
 
     /** A retiring mirror counts too, because the next plan may keep it. */
@@ -193,9 +194,11 @@ public final class SpaceRule {
         return waitingFlattens;
     }
 
-    /** Estimates the space of a complete copy of an extent. */
+    /**
+     * Estimates the space that a new mirror of an extent needs: a copy, and the rest of a rewrite.
+     */
     public long copyBytes(ExtentRow row) {
-        return sizes.ofCopy(row);
+        return sizes.ofCopy(row) + RewriteRule.remainingBytes(tables, row);
     }
 
     /** Whether the reservations include a copy of this extent to this device. */
