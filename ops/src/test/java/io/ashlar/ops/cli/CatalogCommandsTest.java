@@ -1,0 +1,120 @@
+package io.ashlar.ops.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.ashlar.metadata.api.Command;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+/**
+ * Lists the catalog commands that each command of the command line submits. {@code PairsTest} in
+ * the metadata module runs each of those against every long operation. A command that reads a
+ * snapshot or rewrites a volume for a long time also needs a {@code LongOperation} there.
+ */
+class CatalogCommandsTest {
+
+    /** Each line has a command, a colon, and its catalog commands. */
+    private static final String SUBMITTING =
+            """
+            volume create: CreateVolume DeleteVolume
+            volume delete: DeleteVolume
+            volume flatten: FlattenVolume
+            volume grow: GrowVolume
+            volume import: StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot
+            volume label: SetLabels
+            volume override: OverrideInSync OverrideWithZeros
+            volume publish: PublishVolume
+            volume rekey: ConfigureVolume
+            volume rename: RenameVolume
+            volume set: ConfigureVolume
+            volume unpublish: UnpublishVolume
+            snapshot clone: CloneSnapshot DeleteVolume
+            snapshot create: PlanSnapshots DeleteSnapshot
+            snapshot delete: DeleteSnapshot
+            snapshot revert: StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot
+            snapshot schedule: SetSchedule
+            snapshot unschedule: RemoveSchedule
+            backup create: PlanSnapshots HoldSnapshot RecordBackup ReleaseHold DeleteSnapshot
+            backup restore: StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot CreateVolume DeleteVolume
+            backup run: RequestJob
+            backup schedule: SetJob
+            backup unschedule: RemoveJob
+            rewrite abandon: StartRewrite EndRewrite
+            rewrite finish: StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot
+            rewrite undo: StartRewrite UpdateRewrite EndRewrite DeleteSnapshot DeleteVolume
+            hold release: ReleaseHold
+            server drain: DrainServer
+            server maintenance enter: EnterMaintenance
+            server maintenance exit: ExitMaintenance
+            server remove: RemoveServer
+            server undrain: DrainServer
+            device drain: DrainDevice
+            device remove: RemoveDevice
+            device set-class: SetDeviceClass
+            device undrain: DrainDevice
+            mirror move: MoveMirrors
+            settings: Configure SwitchBalancer
+            dev: CreateVolume
+            train: CreateVolume
+            token create: CreateToken
+            token revoke: RevokeToken
+            runner: RegisterRunner RemoveRunner RecordBackup EndJob
+            api: OnBehalf RecordRequest StartOperation UpdateOperation
+            csi: CreateVolume CloneSnapshot GrowVolume ConfigureVolume DeleteVolume PublishVolume UnpublishVolume PlanSnapshots DeleteSnapshot
+            """;
+
+    /** These submit no catalog command, although the servers that they use or start may. */
+    private static final String NOT_SUBMITTING =
+            """
+            volume export, volume handover, volume list, volume reconnect, volume show,
+            snapshot diff, snapshot list, snapshot mark, snapshot schedules,
+            backup delete, backup list, backup prune, backup release, backup repair,
+            backup schedules, backup tables, backup verify, rewrite list, hold list,
+            bench, attach, detach, server list, status, explain, doctor, events, top, console,
+            device adopt, device describe, device export, device inspect, device replace,
+            device verify, balance, token list, metadata add, metadata check, metadata export,
+            metadata import, metadata override, metadata readdress, metadata rebuild,
+            metadata remove, metadata transfer, config check, config example,
+            config init, completion
+            """;
+
+    private static Stream<String> leaves(CommandLine command) {
+        return command.getSubcommands().isEmpty()
+                ? Stream.of(command.getCommandSpec().qualifiedName().substring("ashlar ".length()))
+                : command.getSubcommands().values().stream().flatMap(CatalogCommandsTest::leaves);
+    }
+
+    @Test
+    void everyCommandIsListedOnce() {
+        List<String> listed =
+                Stream.concat(
+                                SUBMITTING
+                                        .lines()
+                                        .map(line -> line.substring(0, line.indexOf(':'))),
+                                Stream.of(NOT_SUBMITTING.split(",")).map(String::strip))
+                        .sorted()
+                        .toList();
+
+        assertEquals(leaves(OptionsPage.ashlar()).distinct().sorted().toList(), listed);
+    }
+
+    @Test
+    void everyListedCatalogCommandExists() {
+        Set<String> unknown =
+                SUBMITTING
+                        .lines()
+                        .flatMap(
+                                line -> Stream.of(line.substring(line.indexOf(':') + 2).split(" ")))
+                        .collect(Collectors.toCollection(TreeSet::new));
+        Stream.of(Command.class.getPermittedSubclasses())
+                .map(Class::getSimpleName)
+                .forEach(unknown::remove);
+
+        assertEquals(Set.of(), unknown);
+    }
+}
