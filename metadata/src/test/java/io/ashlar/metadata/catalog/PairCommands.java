@@ -1,0 +1,261 @@
+package io.ashlar.metadata.catalog;
+
+import static io.ashlar.metadata.catalog.Cluster.device;
+import static io.ashlar.metadata.catalog.Cluster.server;
+
+import io.ashlar.common.config.Period;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.BackupRow;
+import io.ashlar.metadata.model.ClusterSettings;
+import io.ashlar.metadata.model.DeviceClass;
+import io.ashlar.metadata.model.ExtentFlush;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.FlushedPosition;
+import io.ashlar.metadata.model.HoldRow;
+import io.ashlar.metadata.model.InSyncMirror;
+import io.ashlar.metadata.model.MaintenanceWindow;
+import io.ashlar.metadata.model.MirrorMove;
+import io.ashlar.metadata.model.OperationAttempt;
+import io.ashlar.metadata.model.OperationRow;
+import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.RewriteProgress;
+import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.RewriteSource;
+import io.ashlar.metadata.model.Role;
+import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.SnapshotGroup;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.UnlistedMirror;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * Builds commands of every type against the present state of a {@link PairCluster}: its volumes db
+ * and base, and all their snapshots, schedules, holds, mirrors and servers.
+ */
+final class PairCommands {
+
+    private static final UUID ID = new UUID(0xB, 2);
+    private static final List<Boolean> BOTH = List.of(false, true);
+
+    private final PairCluster cluster;
+    private final List<Command> commands = new ArrayList<>();
+
+    private PairCommands(PairCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    static List<Command> of(PairCluster cluster) {
+        PairCommands all = new PairCommands(cluster);
+        for (VolumeId id : List.of(cluster.db, cluster.base)) {
+            VolumeRow volume = cluster.volume(id);
+            all.onVolume(volume);
+            all.ofCoordinator(volume, cluster.extent(id));
+            cluster.snapshots(id).forEach(row -> all.onSnapshot(volume, row));
+        }
+        all.onSchedules();
+        all.onMirrors();
+        all.onServer(2);
+        all.onServer(3);
+        all.onCluster();
+        return all.commands;
+    }
+
+    private void add(Command... more) {
+        commands.addAll(List.of(more));
+    }
+
+    private Command withToken(Command command) {
+        return ApiCluster.as(cluster.token, command);
+    }
+
+    private void onVolume(VolumeRow volume) {
+        VolumeId id = volume.id();
+        String name = volume.name();
+        Command snapshot =
+                new Command.PlanSnapshots(ID, List.of(new Command.WantedSnapshot(name, "new")), 0);
+        add(
+                snapshot,
+                withToken(snapshot),
+                new Command.GrowVolume(id, volume.sizeBytes() + PairCluster.MIB),
+                new Command.ConfigureVolume(id, volume.policy(), new VolumePolicy(1, 1)),
+                new Command.ConfigureVolume(id, volume.policy(), new VolumePolicy(3, 1)),
+                new Command.PublishVolume(name, "host", false, false),
+                new Command.PublishVolume(name, "host", true, true),
+                new Command.UnpublishVolume(name, "", 0),
+                new Command.RenameVolume(name, "renamed", true),
+                new Command.SetLabels(name, Map.of("team", "a"), Set.of(RewriteRow.LABEL)),
+                new Command.FlattenVolume(id),
+                new Command.SetSchedule(List.of(name), PairCluster.HOURLY, 0, 1),
+                withToken(new Command.RecordRequest(name, "handover")),
+                withToken(new Command.StartOperation(ID, 1, "revert", name, ID)),
+                // These two come from an attempt that was taken over.
+                new Command.UpdateRewrite(
+                        id, ID, RewriteProgress.preparing(RewriteProgress.Undo.NONE), List.of()),
+                new Command.EndRewrite(id, ID, RewriteRow.End.FINISHED));
+        for (boolean force : BOTH) {
+            add(
+                    LongOperation.startRewrite(volume, ID, RewriteAttempt.BACKUP, force),
+                    new Command.DeleteVolume(name, force),
+                    new Command.DeleteVolume(name, force, true),
+                    new Command.DeleteVolume(name, force, false, true));
+        }
+    }
+
+    private void onSnapshot(VolumeRow volume, SnapshotRow row) {
+        VolumeId id = volume.id();
+        long epoch = volume.lease().epoch();
+        Command delete = new Command.DeleteSnapshot(volume.name(), row.name());
+        add(
+                delete,
+                withToken(delete),
+                new Command.ExpireSnapshot(id, row.id(), ""),
+                new Command.ExpireSnapshot(id, row.id(), "a full device"),
+                new Command.GiveUpSnapshot(id, row.id(), "too late"),
+                new Command.AdvanceSnapshot(id, row.id(), epoch, SnapshotGroup.Stage.HOLDING),
+                new Command.SnapshotTaken(id, row.id(), epoch, Cluster.cuts(volume, epoch, 9)));
+        if (id.equals(cluster.db)) {
+            add(
+                    new Command.CloneSnapshot(
+                            ID, "db", row.name(), "clone", 0, PairCluster.TWO_MIRRORS),
+                    new Command.PublishVolume(
+                            "db@" + row.name(), "nqn.2014-08.org.example:host", true, true),
+                    new Command.HoldSnapshot(new HoldRow(ID, row.key(), "a reader", 0), false),
+                    LongOperation.startRewrite(volume, ID, RewriteSource.ofSnapshot(row), false));
+        }
+    }
+
+    private void ofCoordinator(VolumeRow volume, ExtentRow extent) {
+        VolumeId id = volume.id();
+        long epoch = volume.lease().epoch();
+        long version = extent.setVersion();
+        MirrorId last = extent.mirrors().getLast();
+        FlushedPosition flushed = new FlushedPosition(epoch, 9);
+        Command.OverrideInSync override =
+                new Command.OverrideInSync(extent.id(), version, last, "ann", "lost", 0);
+        add(
+                new Command.AcquireLease(id, cluster.process(3), true),
+                new Command.ReleaseLease(id, cluster.process(1), epoch),
+                new Command.RecordTrimmed(id),
+                new Command.RecordFlushes(List.of(new ExtentFlush(extent.id(), epoch, flushed))),
+                new Command.ChangeMembers(
+                        List.of(
+                                new Command.RemoveMember(
+                                        extent.id(), epoch, version, extent.inSync().getLast()))),
+                new Command.PlanMirrors(
+                        extent.id(),
+                        extent.planVersion(),
+                        extent.inSync(),
+                        List.of(),
+                        Optional.empty()),
+                override,
+                new Command.OverrideWithZeros(override),
+                new Command.RelistMirror(
+                        cluster.process(3), new UnlistedMirror(last, id, extent.id(), device(3))),
+                // These two come from a deposed coordinator.
+                new Command.ChangeMembers(
+                        List.of(new Command.AddMember(extent.id(), epoch - 1, version, last))),
+                new Command.OriginCopied(id, epoch - 1));
+        cluster.mirrorOn(id, 2)
+                .ifPresent(mirror ->
+                        add(
+                                new Command.ReportRollback(
+                                        cluster.process(2),
+                                        device(2),
+                                        List.of(new InSyncMirror(mirror, id, version, flushed)))));
+    }
+
+    private void onSchedules() {
+        long now = cluster.millis;
+        for (ScheduleRow row : cluster.tables.schedules().rows()) {
+            add(new Command.FireSchedule(row.id(), row.moment(now) + 1, now + 1000));
+            BOTH.forEach(snapshots -> add(new Command.RemoveSchedule(row.id(), snapshots)));
+        }
+        long job = cluster.job;
+        long epoch = cluster.tables.jobs().get(job).orElseThrow().state().epoch();
+        add(
+                new Command.SetJob(
+                        List.of("db"), new Recurrence(new Period(7200), 0), PairCluster.TASK, now),
+                new Command.RemoveJob(job),
+                new Command.RequestJob(job, epoch),
+                new Command.StartJob(job, epoch, PairCluster.RUNNER, now),
+                new Command.EndJob(job, epoch, false, "the store is gone"),
+                new Command.RecordBackup(
+                        new BackupRow(cluster.db, cluster.source.id(), now, "/store", "b"), 0, 0),
+                new Command.RegisterRunner(2, "second"),
+                new Command.RemoveRunner(PairCluster.RUNNER, true),
+                new Command.ReleaseHold(ID));
+        cluster.tables.holds().rows().forEach(row -> add(new Command.ReleaseHold(row.id())));
+    }
+
+    private void onMirrors() {
+        for (VolumeId id : List.of(cluster.db, cluster.base, cluster.other)) {
+            DeviceId target = device(id.equals(cluster.other) ? 1 : 3);
+            for (MirrorId mirror : cluster.extent(id).mirrors()) {
+                add(
+                        new Command.MoveMirrors(
+                                List.of(mirror), List.of(target), MirrorMove.Reason.OPERATOR));
+            }
+        }
+    }
+
+    private void onServer(int n) {
+        ServerId server = server(n);
+        DeviceId device = device(n);
+        add(
+                Cluster.register(n, 2, "zone-" + n, PairStorage.CAPACITY),
+                new Command.AdvertiseNvme(cluster.process(n), Optional.empty()),
+                new Command.ExpireServer(server, 1),
+                new Command.ReturnServer(server, 1),
+                new Command.ReportDevice(server, device, true),
+                new Command.SetDeviceSlow(device, true, "200 ms"),
+                new Command.SetDeviceClass(
+                        server, device, new DeviceClass("hdd"), DeviceClass.Source.OPERATOR),
+                new Command.EnterMaintenance(
+                        server, Duration.ofHours(1), MaintenanceWindow.Check.NONE),
+                new Command.ExitMaintenance(server),
+                new Command.ExpireMaintenance(server, cluster.millis),
+                new Command.RemoveServer(server),
+                new Command.RemoveDevice(server, device));
+        for (boolean draining : BOTH) {
+            add(
+                    new Command.DrainServer(server, draining),
+                    new Command.DrainDevice(server, device, draining));
+        }
+    }
+
+    private void onCluster() {
+        add(
+                new Command.FormCluster(Cluster.ID),
+                new Command.Configure(new ClusterSettings(PairCluster.MIB, PairCluster.STEP)),
+                new Command.SwitchBalancer(true),
+                new Command.CreateVolume(ID, "new", PairCluster.MIB, 0, PairCluster.TWO_MIRRORS),
+                new Command.PlanSnapshots(
+                        ID,
+                        List.of(
+                                new Command.WantedSnapshot("base", "group"),
+                                new Command.WantedSnapshot("db", "group")),
+                        0,
+                        true),
+                ApiCluster.newToken("new", Role.VOLUMES, "", Quota.NONE),
+                new Command.RevokeToken("admin"),
+                new Command.UpdateOperation(
+                        new OperationAttempt(ID, 1),
+                        OperationRow.State.RUNNING,
+                        0,
+                        "",
+                        Optional.empty()));
+    }
+}

@@ -1,0 +1,92 @@
+package io.ashlar.metadata.catalog;
+
+import static io.ashlar.metadata.catalog.Cluster.device;
+import static io.ashlar.metadata.catalog.Cluster.server;
+
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.MaintenanceWindow;
+import io.ashlar.metadata.model.ServerLoad;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** The leader's periodic tasks, each with a change that gives it work in a {@link PairCluster}. */
+enum PeriodicTask {
+    SESSIONS(Sessions.class),
+    REPAIRS(Repairs.class),
+    BALANCER(Balancer.class),
+    SCHEDULES(Schedules.class),
+    JOBS(JobScheduler.class),
+    MAINTENANCE(MaintenanceExpiry.class),
+    SLOW_DEVICES(SlowDevices.class);
+
+    private static final int MAX_WAIT_STEPS = 10;
+
+    final Class<?> type;
+
+    PeriodicTask(Class<?> type) {
+        this.type = type;
+    }
+
+    List<Command> due(PairCluster c) {
+        List<Command> due =
+                switch (this) {
+                    case SESSIONS -> c.sessions.due(c.tables, c.nanos);
+                    case REPAIRS -> c.repairs.due(c.tables, c.group().observed(), c.nanos);
+                    case BALANCER -> c.balancer.due(c.tables, c.group(), c.nanos);
+                    case SCHEDULES ->
+                            c.schedules.due(
+                                    c.tables, c.group().observed().reports(), c.millis, c.nanos);
+                    case JOBS -> c.jobs.due(c.tables, c.millis, c.nanos);
+                    case MAINTENANCE -> MaintenanceExpiry.due(c.tables, c.millis);
+                    case SLOW_DEVICES -> c.slowDevices.due(c.tables, c.nanos);
+                };
+        due.forEach(c.storage::checkAutomatic);
+        return due;
+    }
+
+    /** Gives the task work, and returns the first commands that it proposes, if any. */
+    List<Command> trigger(PairCluster c) {
+        giveWork(c);
+        List<Command> due = List.of();
+        for (int i = 0; i < MAX_WAIT_STEPS && due.isEmpty(); i++) {
+            c.idle();
+            due = due(c);
+        }
+        return due;
+    }
+
+    private void giveWork(PairCluster c) {
+        switch (this) {
+            case SESSIONS -> c.stopped.add(server(2));
+            case REPAIRS -> {
+                c.submit(new Command.DrainServer(server(2), true));
+                c.submit(
+                        new Command.ConfigureVolume(
+                                c.other, c.volume(c.other).policy(), PairCluster.TWO_MIRRORS));
+            }
+            case BALANCER -> {
+                c.submit(new Command.SwitchBalancer(true));
+                c.submit(new Command.DrainDevice(server(3), device(3), true));
+            }
+            case SCHEDULES -> {
+                c.submit(new Command.SetSchedule(List.of("db"), PairCluster.HOURLY, 0, 1));
+                c.millis += Duration.ofHours(1).toMillis();
+            }
+            case JOBS -> c.runnerBusy = false;
+            case MAINTENANCE -> {
+                c.submit(
+                        new Command.EnterMaintenance(
+                                server(2), Duration.ofMinutes(10), MaintenanceWindow.Check.NONE));
+                c.millis += Duration.ofMinutes(10).toMillis();
+            }
+            case SLOW_DEVICES ->
+                    c.latencies =
+                            IntStream.rangeClosed(1, 3)
+                                    .mapToObj(n ->
+                                            new ServerLoad.DeviceLatency(
+                                                    device(n), 10, n == 2 ? 900_000 : 100, 0, 0))
+                                    .toList();
+        }
+    }
+}
