@@ -40,7 +40,10 @@ final class ChangedBlocksAreExact {
         for (Volume volume : world.volumes()) {
             VolumeView view = view(volume);
             List<SnapshotRow> rows = view.snapshots();
-            if (rows.size() > 1 && !world.setup().clones() && !overridden(volume)) {
+            if (rows.size() > 1
+                    && !world.setup().clones()
+                    && !overridden(volume)
+                    && !damaged(volume)) {
                 int[] newest = read(volume, view, rows.getLast());
                 check(volume, view, rows.getFirst(), rows.getLast(), newest);
                 if (rows.size() > 2) {
@@ -53,6 +56,14 @@ final class ChangedBlocksAreExact {
     private VolumeView view(Volume volume) {
         Answer answer = world.metadata().catalog().ask(new Query.ReadVolume(volume.id()));
         return ((Answer.Volume) answer).view();
+    }
+
+    /** Faults may have destroyed every copy of an old version. */
+    private boolean damaged(Volume volume) {
+        return VersionDamage.happensIn(world.seed())
+                && volume.extents().stream()
+                        .flatMap(extent -> world.trustedMembers(extent).stream())
+                        .anyMatch(ModelMirror::hasDamagedVersions);
     }
 
     /** An override may have destroyed a snapshot in its extent. */

@@ -50,6 +50,9 @@ interface Checker {
     /** A device is about to drop a mirror. */
     default void dropped(ModelMirror mirror) {}
 
+    /** A fault has damaged a version of a block. */
+    default void damaged(ModelMirror mirror, int block) {}
+
     /** A client's request has arrived at the process that it is connected to. */
     default void asked(Attempt attempt, long connection) {}
 

@@ -44,6 +44,7 @@ final class Checks implements Checker {
         APPENDED("appended"),
         FORGOTTEN("forgotten"),
         DROPPED("dropped"),
+        DAMAGED("damaged"),
         ASKED("asked"),
         SERVED("served"),
         EXECUTED("executed"),
@@ -77,6 +78,7 @@ final class Checks implements Checker {
                         new MinimumIsKept(world),
                         new EnoughCopies(world, sequenced),
                         new MovesKeepRedundancy(world),
+                        new ReadableStaysReadable(world),
                         new P7ResyncIsExact(world),
                         new P8FullIsNotAFailure(world),
                         new PositionsMeanOneContent(world),
@@ -158,6 +160,11 @@ final class Checks implements Checker {
     @Override
     public void dropped(ModelMirror mirror) {
         each(Event.DROPPED, w -> w.dropped(mirror));
+    }
+
+    @Override
+    public void damaged(ModelMirror mirror, int block) {
+        each(Event.DAMAGED, w -> w.damaged(mirror, block));
     }
 
     @Override

@@ -177,7 +177,7 @@ final class ModelDevice implements DeviceStore {
         return failed || syncsFail;
     }
 
-    /** Repairs all remaining corrupt blocks, as an operator would. */
+    /** Repairs all remaining corrupt current versions, as an operator would. */
     void heal() {
         for (ModelMirror mirror : mirrors.values()) {
             for (int block = 0; block < mirror.blocks(); block++) {

@@ -25,6 +25,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * A mirror on a simulated device: the result of replaying its journal. Every record has an undo, so
@@ -185,6 +186,36 @@ final class ModelMirror {
         touched.set(block);
     }
 
+    void rotVersion(int block, long seq) {
+        cells[block] = cells[block].withRotten(seq);
+    }
+
+    /** Whether it has the version of a block with this seq, and can read it. */
+    boolean canRead(long block, long seq) {
+        StoredBlock version = cell(block).asOf(seq);
+        return version.seq() == seq && !version.rotten();
+    }
+
+    /** Whether it has the version of a block with this seq, but cannot read it. */
+    boolean hasDamaged(long block, long seq) {
+        StoredBlock version = cell(block).asOf(seq);
+        return version.seq() == seq && version.rotten();
+    }
+
+    /** The blocks whose current version is damaged. */
+    BlockSet rottenBlocks() {
+        BlockSet blocks = new BlockSet();
+        for (long block : rotten(0, cells.length).bad()) {
+            blocks.add(new BlockRange(block, 1));
+        }
+        return blocks;
+    }
+
+    /** Whether any old version that its snapshots need is damaged. */
+    boolean hasDamagedVersions() {
+        return damaged(0, cells.length, cell -> cell.oldVersions(cuts)).bad().length > 0;
+    }
+
     /** The blocks that may have changed since the last call. */
     BitSet takeTouched() {
         BitSet taken = touched;
@@ -277,8 +308,9 @@ final class ModelMirror {
         };
     }
 
+    /** Only {@link VersionDamage} damages old versions, because only its runs have a scrub. */
     private StoredBlock kept(StoredBlock before, StoredBlock now) {
-        return cuts.isEmpty() ? now : now.over(before);
+        return cuts.isEmpty() ? now : now.over(before.rotten() ? before.rotted(false) : before);
     }
 
     /** A retried snapshot replaces its earlier snapshot point. */
@@ -307,6 +339,7 @@ final class ModelMirror {
                     switch (image.kinds()[i]) {
                         case PageImage.DATA -> StoredBlock.data(seq, image.data(), withData++);
                         case PageImage.ZERO -> StoredBlock.zero(seq, false);
+                        case PageImage.LOST -> StoredBlock.lost(seq);
                         default -> StoredBlock.zero(seq, true);
                     };
             int block = (int) image.block(i);
@@ -351,19 +384,31 @@ final class ModelMirror {
     }
 
     StoreAnswer verify(int page) {
-        StoreAnswer.Corrupt bad = rotten((long) page * Blocks.PER_PAGE, Blocks.PER_PAGE);
+        StoreAnswer.Corrupt bad =
+                damaged(
+                        (long) page * Blocks.PER_PAGE,
+                        Blocks.PER_PAGE,
+                        cell -> cell.rotten() ? List.of(cell) : cell.oldVersions(cuts));
         return bad.bad().length > 0 ? bad : new StoreAnswer.Verified(0);
     }
 
     private StoreAnswer.Corrupt rotten(long first, int count) {
+        return damaged(first, count, cell -> cell.rotten() ? List.of(cell) : List.of());
+    }
+
+    /** Lists the blocks of which one of the selected versions is damaged. */
+    private StoreAnswer.Corrupt damaged(
+            long first, int count, Function<StoredBlock, List<StoredBlock>> selected) {
         long[] bad = new long[count];
         long[] seqs = new long[count];
         int n = 0;
         for (int i = 0; i < count; i++) {
-            StoredBlock cell = cells[(int) first + i];
-            if (cell.rotten()) {
-                bad[n] = first + i;
-                seqs[n++] = cell.seq();
+            for (StoredBlock version : selected.apply(cells[(int) first + i])) {
+                if (version.rotten()) {
+                    bad[n] = first + i;
+                    seqs[n++] = version.seq();
+                    break;
+                }
             }
         }
         return new StoreAnswer.Corrupt(Arrays.copyOf(bad, n), Arrays.copyOf(seqs, n));
@@ -401,6 +446,11 @@ final class ModelMirror {
         if (!has(cut, range)) {
             return new StoreAnswer.Failed(ErrorCode.NOT_FOUND, "mirror " + id + " lacks " + cut);
         }
+        StoreAnswer.Corrupt bad =
+                damaged(range.first(), range.count(), cell -> List.of(cell.asOf(cut.at().seq())));
+        if (bad.bad().length > 0) {
+            return bad;
+        }
         byte[] bytes = new byte[(int) range.bytes()];
         int[] checksums = new int[range.count()];
         for (int i = 0; i < range.count(); i++) {
@@ -415,7 +465,7 @@ final class ModelMirror {
         }
         byte[] kinds = new byte[range.count()];
         for (int i = 0; i < kinds.length; i++) {
-            kinds[i] = cells[(int) range.first() + i].asOf(cut.at().seq()).kind();
+            kinds[i] = cells[(int) range.first() + i].asOf(cut.at().seq()).reportedKind();
         }
         return new StoreAnswer.Kinds(kinds);
     }
@@ -429,7 +479,7 @@ final class ModelMirror {
         byte[] kinds = new byte[range.count()];
         for (int i = 0; i < kinds.length; i++) {
             StoredBlock then = cells[(int) range.first() + i].asOf(list.cut().at().seq());
-            kinds[i] = then.seq() > list.after() ? then.kind() : PageImage.ABSENT;
+            kinds[i] = then.seq() > list.after() ? then.reportedKind() : PageImage.ABSENT;
         }
         return new StoreAnswer.Kinds(kinds);
     }
@@ -454,7 +504,7 @@ final class ModelMirror {
             }
             for (StoredBlock version : cell.versions(cuts)) {
                 indexes.add(index);
-                versions.add(version);
+                versions.add(version.rotten() ? StoredBlock.lost(version.seq()) : version);
             }
         }
         List<StoredBlock> withData = versions.stream().filter(StoredBlock::hasData).toList();

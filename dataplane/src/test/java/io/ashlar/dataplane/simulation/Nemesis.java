@@ -31,6 +31,7 @@ final class Nemesis {
     private final TargetedRestart targetedRestart;
     private final OverrideScenario overrideScenario;
     private final MachineImages images;
+    private final VersionDamage versionDamage;
     private boolean over;
 
     Nemesis(World world) {
@@ -41,6 +42,7 @@ final class Nemesis {
         this.targetedRestart = new TargetedRestart(world, this, rng.split());
         this.overrideScenario = new OverrideScenario(world);
         this.images = new MachineImages(world, this, rng.split());
+        this.versionDamage = new VersionDamage(world);
         boolean few = rng.oneIn(3);
         kinds.addAll(few ? drawFew() : drawMany());
         if (kinds.stream().anyMatch(LOSE_A_DEVICE::contains) && rng.oneIn(2)) {
@@ -75,6 +77,7 @@ final class Nemesis {
 
     void begin() {
         overrideScenario.begin();
+        versionDamage.begin();
         if (!kinds.isEmpty()) {
             eventQueue.after(Nanos.millis(500) + rng.between(0, pace), this::strike);
         }
@@ -429,7 +432,9 @@ final class Nemesis {
             }
         }
         if (!blocks.isEmpty()) {
-            victim.rot(rng.pick(blocks), true);
+            int block = rng.pick(blocks);
+            victim.rot(block, true);
+            world.watch().damaged(victim, block);
         }
     }
 
@@ -446,6 +451,7 @@ final class Nemesis {
     void relent() {
         over = true;
         overrideScenario.relent();
+        versionDamage.relent();
         world.metadata().balancing().relent();
         world.trace().add("nemesis", "relents");
         world.network().mendAll();

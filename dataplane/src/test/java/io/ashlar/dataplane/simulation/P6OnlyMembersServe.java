@@ -1,5 +1,7 @@
 package io.ashlar.dataplane.simulation;
 
+import io.ashlar.common.block.BlockRange;
+import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
@@ -17,7 +19,8 @@ import java.util.Set;
 
 /**
  * Checks P6: the in-sync set is never empty, only its members are read or copied from (after an
- * override, only the promoted mirror), and the epoch history increases strictly in both fields.
+ * override, only the promoted mirror), and the epoch history increases strictly in both fields. A
+ * repair may search any mirror for the old versions of a damaged block.
  */
 final class P6OnlyMembersServe implements Checker {
 
@@ -27,6 +30,8 @@ final class P6OnlyMembersServe implements Checker {
 
     /** The members as the current coordinator may know them. It learns of changes later. */
     private final Map<ExtentId, Set<MirrorId>> members = new HashMap<>();
+
+    private final Map<ExtentId, BlockSet> damaged = new HashMap<>();
 
     P6OnlyMembersServe(World world) {
         this.world = world;
@@ -70,13 +75,26 @@ final class P6OnlyMembersServe implements Checker {
     }
 
     @Override
+    public void damaged(ModelMirror mirror, int block) {
+        damaged.computeIfAbsent(world.extentOf(mirror.id()), _ -> new BlockSet())
+                .add(new BlockRange(block, 1));
+    }
+
+    private boolean onlyDamaged(ExtentId extent, MirrorRequest.ReadImage read) {
+        BlockSet others = new BlockSet();
+        others.addPage(read.page(), read.mask());
+        others.removePage(
+                read.page(), damaged.getOrDefault(extent, new BlockSet()).mask(read.page()));
+        return others.isEmpty();
+    }
+
+    @Override
     public void sent(CoordinatorEpoch coordinatorEpoch, ServerId server, ToMirror message) {
+        ExtentId extent = world.extentOf(message.mirror());
         boolean reads =
                 switch (message.request()) {
-                    case MirrorRequest.Read _,
-                            MirrorRequest.Survey _,
-                            MirrorRequest.ReadImage _,
-                            MirrorRequest.ReadTail _ ->
+                    case MirrorRequest.ReadImage read -> !onlyDamaged(extent, read);
+                    case MirrorRequest.Read _, MirrorRequest.Survey _, MirrorRequest.ReadTail _ ->
                             true;
                     case MirrorRequest.Fence _,
                             MirrorRequest.Ask _,
@@ -95,7 +113,6 @@ final class P6OnlyMembersServe implements Checker {
                             MirrorRequest.ListSince _ ->
                             false;
                 };
-        ExtentId extent = world.extentOf(message.mirror());
         if (reads
                 && world.current(coordinatorEpoch)
                 && !members(extent).contains(message.mirror())) {

@@ -110,7 +110,16 @@ enum PlantedBug {
     PATH_WRITES_WITHOUT_CLAIM("H38: every path of a host may write", ClaimBugs.NoClaim::new),
     CLAIM_NOT_CHALLENGED("H38: a claim is used without a challenge", ClaimBugs.NoChallenge::new),
     CLAIM_OUTLIVES_EPOCH("H38: a claim is kept in the next epoch", ClaimBugs.OutlivesEpoch::new),
-    CLAIM_NUMBER_IGNORED("H38: the holder accepts a void claim", ClaimBugs.NumberIgnored::new);
+    CLAIM_NUMBER_IGNORED("H38: the holder accepts a void claim", ClaimBugs.NumberIgnored::new),
+    RETIRED_UNCHECKED(
+            "H39: a mirror retires without a check of the others", DamageBugs.NotChecked::new),
+    LOST_ON_ONE_IS_LOST(
+            "H39: no other member is asked for a lost version", DamageBugs.OneSource::new),
+    GOOD_VERSION_OVERWRITTEN(
+            "H39: a resync overwrites the last good version", DamageBugs.TargetNotAsked::new),
+    LOST_COPIED_AS_HOLE("P10: a lost version is copied as a hole", DamageBugs.LostAsHole::new),
+    OLD_VERSIONS_NOT_REPAIRED("P10: the scrub repairs no old version", DamageBugs.NotScrubbed::new),
+    REPAIR_OVERTAKEN("H16: repaired versions leave the ordered stream", DamageBugs.LateRepair::new);
 
     private final String rule;
 

@@ -13,6 +13,7 @@ import io.ashlar.dataplane.message.MirrorRequest;
 import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.dataplane.mirror.Mirror;
 import io.ashlar.dataplane.net.wire.Identity;
+import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.metadata.api.Answer;
@@ -311,6 +312,21 @@ final class ServerProcess {
                             return port.mirror();
                         });
         mirror.received(link, message);
+    }
+
+    /** Reports what a scrub has found, as {@code ScrubReports} does. */
+    void scrubbed(MirrorId id, StoreAnswer.Corrupt found) {
+        Mirror mirror = mirrors.get(id);
+        if (mirror != null) {
+            mirror.scrubbed(found);
+            VolumeId volume = world.volumeOf(id);
+            control.read(
+                    volume,
+                    answer ->
+                            answer.flatMap(view -> view)
+                                    .filter(view -> view.volume().lease().holder().isEmpty())
+                                    .ifPresent(_ -> frontEnd.leases().host(volume).care()));
+        }
     }
 
     /** As in {@code MirrorHost}, a timer does not reach a mirror that was dropped. */

@@ -4,13 +4,13 @@ import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.dataplane.journal.Cut;
+import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -31,6 +31,9 @@ final class SnapshotsAreConsistent implements Checker {
 
     /** The number of units that are sampled per extent. */
     private static final int UNITS = 64;
+
+    /** Stands for the stamp of a version that a mirror has received as lost. */
+    private static final long LOST = Long.MIN_VALUE;
 
     private final World world;
     private final Map<SnapshotId, Taken> taken = new LinkedHashMap<>();
@@ -96,7 +99,10 @@ final class SnapshotsAreConsistent implements Checker {
         long[] stamps = new long[mirror.blocks() * Content.UNITS_PER_BLOCK];
         for (int unit = 0; unit < stamps.length; unit++) {
             StoredBlock cell = mirror.cell(unit / Content.UNITS_PER_BLOCK).asOf(seq);
-            stamps[unit] = cell.stamp(unit % Content.UNITS_PER_BLOCK);
+            stamps[unit] =
+                    cell.kind() == PageImage.LOST
+                            ? LOST
+                            : cell.stamp(unit % Content.UNITS_PER_BLOCK);
         }
         return stamps;
     }
@@ -129,7 +135,7 @@ final class SnapshotsAreConsistent implements Checker {
             for (MirrorId id : world.row(cut.extent()).mirrors()) {
                 ModelMirror mirror = world.stored(id).orElseThrow();
                 boolean has = mirror.cuts().contains(place(cut, snapshot.row));
-                if (!has || !Arrays.equals(before, stamps(mirror, cut.seq()))) {
+                if (!has || differ(before, stamps(mirror, cut.seq()))) {
                     throw new Violation(
                             NAME,
                             "%s: mirror %s %s"
@@ -140,6 +146,15 @@ final class SnapshotsAreConsistent implements Checker {
                 }
             }
         }
+    }
+
+    private static boolean differ(long[] one, long[] other) {
+        for (int unit = 0; unit < one.length; unit++) {
+            if (one[unit] != other[unit] && one[unit] != LOST && other[unit] != LOST) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

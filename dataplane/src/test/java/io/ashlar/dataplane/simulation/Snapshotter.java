@@ -11,7 +11,8 @@ import java.util.UUID;
 
 /**
  * A simulated operator who takes and deletes snapshots, of one volume or of all as a group. It is
- * active in half of the runs. It has its own random source, so it does not shift other draws.
+ * active in half of the runs, and in all that damage old versions. It has its own random source, so
+ * it does not shift other draws.
  */
 final class Snapshotter {
 
@@ -29,7 +30,7 @@ final class Snapshotter {
     }
 
     void begin() {
-        if (rng.oneIn(2)) {
+        if (rng.oneIn(2) || VersionDamage.happensIn(world.seed())) {
             later();
         }
     }

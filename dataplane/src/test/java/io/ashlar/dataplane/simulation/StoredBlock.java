@@ -41,12 +41,27 @@ record StoredBlock(
         return new StoredBlock(seq, PageImage.DATA, payload, index, false, null);
     }
 
+    /** An old version that was damaged on the mirror from which it was copied. */
+    static StoredBlock lost(long seq) {
+        return new StoredBlock(seq, PageImage.LOST, EMPTY, 0, true, null);
+    }
+
+    /** Its block status. */
+    byte reportedKind() {
+        return kind == PageImage.LOST ? PageImage.DATA : kind;
+    }
+
     boolean hasData() {
         return kind == PageImage.DATA;
     }
 
     StoredBlock rotted(boolean yes) {
         return new StoredBlock(seq, kind, payload, index, yes, older);
+    }
+
+    /** Returns this block with the version that has this seq damaged. */
+    StoredBlock withRotten(long version) {
+        return seq == version || older == null ? rotted(true) : over(older.withRotten(version));
     }
 
     /** Returns this block with the given previous version. */
@@ -78,6 +93,15 @@ record StoredBlock(
             until = cell.seq;
         }
         return List.copyOf(needed);
+    }
+
+    /** The older versions that snapshots need, oldest first. */
+    List<StoredBlock> oldVersions(List<Cut> cuts) {
+        if (older == null) {
+            return List.of();
+        }
+        List<StoredBlock> all = versions(cuts);
+        return all.subList(0, all.size() - 1);
     }
 
     void copyInto(byte[] bytes, int[] checksums, int at) {
