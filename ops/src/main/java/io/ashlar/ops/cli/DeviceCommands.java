@@ -261,7 +261,7 @@ final class DeviceCommands {
                 "Exports one mirror, or a volume's extents on an offline device, to"
                         + " a sparse raw image.",
                 "Damaged blocks are skipped. The exit code is 1 if there are any, "
-                        + "or if an extent is missing."
+                        + "if an extent is missing, or if blocks had yet to be copied to the device."
             })
     int export(
             @Parameters(paramLabel = "DIR") Path directory,
