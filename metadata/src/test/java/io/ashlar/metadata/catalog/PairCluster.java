@@ -30,6 +30,9 @@ import io.ashlar.metadata.model.SpaceDemand;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.MemoryTables;
+import io.ashlar.metadata.table.Table;
+import io.ashlar.metadata.table.Tables;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,6 +42,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * The cluster of {@link PairsTest}: the tables, a leader with all its periodic tasks, and the
@@ -58,6 +62,15 @@ final class PairCluster {
     static final VolumePolicy TWO_MIRRORS = new VolumePolicy(2, 1);
 
     private static final String PEER = "peer@localhost:1";
+    private static final List<Method> TABLES =
+            Stream.of(MemoryTables.class.getMethods())
+                    .filter(method -> method.getReturnType() == Table.class)
+                    .toList();
+    private static final Method PUT =
+            Stream.of(Table.class.getMethods())
+                    .filter(method -> method.getName().equals("put"))
+                    .findFirst()
+                    .orElseThrow();
 
     final MemoryTables tables = new MemoryTables();
     final PairStorage storage = new PairStorage(tables);
@@ -114,6 +127,40 @@ final class PairCluster {
                         process(1), Optional.of(new HostPort("127.0.0.1", 4420))));
         accepted(ApiCluster.newToken("admin", Role.ADMIN, "", Quota.NONE));
         token = tables.tokens().rows().getFirst().id();
+    }
+
+    /** Copies a cluster that has not run yet, which is faster than building another. */
+    PairCluster(PairCluster original) {
+        for (Method table : TABLES) {
+            copy(table, original.tables);
+        }
+        tables.putCluster(original.tables.cluster());
+        tables.putTally(original.tables.tally());
+        storage.copyFrom(original.storage);
+        base = original.base;
+        db = original.db;
+        other = original.other;
+        source = original.source;
+        job = original.job;
+        token = original.token;
+        ids = original.ids;
+    }
+
+    private void copy(Method table, Tables from) {
+        try {
+            Object target = table.invoke(tables);
+            for (List<Object> entry : entries((Table<?, ?>) table.invoke(from))) {
+                PUT.invoke(target, entry.toArray());
+            }
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static List<List<Object>> entries(Table<?, ?> table) {
+        List<List<Object>> entries = new ArrayList<>();
+        table.scan((key, row) -> entries.add(List.of(key, row)));
+        return entries;
     }
 
     UUID newId() {

@@ -68,6 +68,15 @@ final class PairStorage {
         this.tables = tables;
     }
 
+    /** Takes the contents and sizes of a cluster that has not run yet. */
+    void copyFrom(PairStorage original) {
+        volumes.putAll(original.volumes);
+        snapshots.putAll(original.snapshots);
+        sizes.putAll(original.sizes);
+        inherited.putAll(original.inherited);
+        stored.putAll(original.stored);
+    }
+
     /** Follows an applied event, and checks the result. */
     void follow(Event event) {
         for (SnapshotRow row : tables.snapshots().rows()) {

@@ -30,6 +30,7 @@ class PairsTest {
 
     private static final int HELD_STEPS = 3;
     private static final int MAX_STEPS = 40;
+    private static final PairCluster INITIAL = new PairCluster();
 
     private enum Space {
         ROOM,
@@ -166,7 +167,7 @@ class PairsTest {
         }
 
         private PairCluster beforeBeginning() {
-            PairCluster cluster = new PairCluster();
+            PairCluster cluster = new PairCluster(INITIAL);
             // The leader cannot count work that it has planned but not applied.
             cluster.storage.stopsAtHeadroom = isEarly();
             if (space == Space.TIGHT) {
