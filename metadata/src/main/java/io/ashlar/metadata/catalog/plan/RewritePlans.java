@@ -154,6 +154,8 @@ final class RewritePlans {
                     throw new Refusal(why);
                 });
         if (!c.required().isEmpty()) {
+            // A new leader knows the free space only once every live server has reported.
+            SnapshotPlans.checkServers(tables, leader.reports(), 0, "rewrites");
             SpaceRule.shortage(tables, leader, volume, c.required())
                     .ifPresent(reason -> {
                         throw new Refusal(
