@@ -28,6 +28,9 @@ public record Problem(String kind, String subject, String message) {
     /** A repair, resync or flatten of the volume waits until a device has enough free space. */
     public static final String WAITS_FOR_SPACE = "waits-for-space";
 
+    /** A revert, restore or import was interrupted, and its volume cannot be used. */
+    public static final String REWRITE_INTERRUPTED = "rewrite-interrupted";
+
     /** A scheduled snapshot of a volume was not taken. */
     public static final String SCHEDULE = "schedule";
 

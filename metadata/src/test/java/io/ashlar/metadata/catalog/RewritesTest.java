@@ -18,6 +18,7 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Liveness;
 import io.ashlar.metadata.model.OperationAttempt;
 import io.ashlar.metadata.model.OperationRow;
+import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Reservation;
@@ -36,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -278,6 +280,15 @@ class RewritesTest {
     }
 
     @Test
+    void aNewLeaderReservesNothingUntilTheServersHaveReported() {
+        cluster.accepted(first.start(BACKUP, false));
+        Plan plan = Planner.plan(cluster.tables, first.update(Phase.PREPARING, 8192, 0, ""));
+        assertEquals(
+                ErrorCode.UNAVAILABLE,
+                ((Answer.Rejected) assertInstanceOf(Plan.Answered.class, plan).answer()).code());
+    }
+
+    @Test
     void onlyAnInterruptedRewriteEndsWithItsVolume() {
         halfway(BACKUP);
         Command delete = new Command.DeleteVolume("db", false, false, true);
@@ -305,6 +316,18 @@ class RewritesTest {
                 cluster.refused(ErrorCode.CONFLICT, second.start(BACKUP, false))
                         .contains("imported tables"));
         cluster.accepted(second.start(BACKUP, true));
+    }
+
+    @Test
+    void anInterruptedRewriteIsAProblem() {
+        halfway(BACKUP);
+        Supplier<List<String>> kinds =
+                () ->
+                        ((Answer.Status) cluster.catalog.ask(new Query.ShowStatus()))
+                                .problems().stream().map(Problem::kind).toList();
+        assertEquals(List.of(), kinds.get());
+        cluster.now += Liveness.TIMEOUT.toMillis();
+        assertEquals(List.of(Problem.REWRITE_INTERRUPTED), kinds.get());
     }
 
     @Test

@@ -56,6 +56,7 @@ public final class ClusterDiagnosis {
                         all.add(Explanation.of("cluster", List.of(impact.waitingWrites()), "")));
         SpaceDiagnosis.of(cluster.problems()).ifPresent(all::add);
         BackupDiagnosis.of(cluster.problems()).ifPresent(all::add);
+        all.addAll(RewriteDiagnosis.ofCluster(cluster.problems()));
         all.sort(Comparator.comparing(Explanation::urgency));
         return List.copyOf(all);
     }

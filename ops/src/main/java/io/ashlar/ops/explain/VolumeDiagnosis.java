@@ -42,6 +42,7 @@ public final class VolumeDiagnosis {
         NvmeDiagnosis nvme = new NvmeDiagnosis(view, cluster);
         List<Finding> findings = diagnosis.findings();
         nvme.finding().ifPresent(findings::add);
+        RewriteDiagnosis.of(view.volume(), cluster.problems()).ifPresent(findings::add);
         String outlook = diagnosis.outlook();
         return Explanation.of(
                 "volume " + VolumeReference.of(view),
