@@ -25,9 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Frees the mirrors and snapshots that the mapping tables no longer have, unless a recovery may need
- * them (mapping-tables.md, "Garbage collection"). Those with ids that the tables have not assigned
- * yet are kept too, because the tables may have been restored from an old copy. Runs on one thread.
+ * Frees the mirrors and snapshots that the mapping tables no longer have, unless a recovery may
+ * need them (mapping-tables.md, "Garbage collection"). Those with ids that the tables have not
+ * assigned yet are kept too, because the tables may have been restored from an old copy. Runs on
+ * one thread.
  */
 final class GarbageCollection {
 
@@ -190,7 +191,8 @@ final class GarbageCollection {
 
     /** Returns whether the tables list the mirror again. */
     private boolean relist(UnlistedMirror mirror) {
-        boolean listed = client.submit(new Command.RelistMirror(self, mirror)) instanceof Answer.Done;
+        boolean listed =
+                client.submit(new Command.RelistMirror(self, mirror)) instanceof Answer.Done;
         if (listed) {
             LOG.warn(
                     "keeping the former mirror {} of volume {}: its extent has no reachable in-sync mirror",
@@ -209,7 +211,8 @@ final class GarbageCollection {
         });
     }
 
-    private void freeSnapshots(Answer.MirrorsOn placed, Set<MirrorId> listed, NeededParents parents) {
+    private void freeSnapshots(
+            Answer.MirrorsOn placed, Set<MirrorId> listed, NeededParents parents) {
         Answer.MirrorsOn spared =
                 new Answer.MirrorsOn(
                         placed.mirrors(),

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The periodic maintenance of a storage server: reports failed devices, refreshes addresses, and
- * takes over volumes that need a coordinator. {@link
- * PeriodicTasks} runs each job on its own thread.
+ * takes over volumes that need a coordinator. {@link PeriodicTasks} runs each job on its own
+ * thread.
  */
 final class Maintenance {
 

@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 
 /**
  * The snapshots from which some out-of-date mirrors inherit blocks, according to their labels. The
- * tables may have removed such a snapshot after a flatten that the mirror lacks. It is then the only
- * source of those blocks for {@code device export}.
+ * tables may have removed such a snapshot after a flatten that the mirror lacks. It is then the
+ * only source of those blocks for {@code device export}.
  */
 final class NeededParents {
 
@@ -48,7 +48,8 @@ final class NeededParents {
     /** Returns the given snapshots and the needed ones. */
     Map<VolumeId, Set<SnapshotId>> addedTo(Map<VolumeId, Set<SnapshotId>> others) {
         Map<VolumeId, Set<SnapshotId>> all = copy(others);
-        snapshots.forEach((volume, ids) -> all.computeIfAbsent(volume, _ -> new HashSet<>()).addAll(ids));
+        snapshots.forEach(
+                (volume, ids) -> all.computeIfAbsent(volume, _ -> new HashSet<>()).addAll(ids));
         return all;
     }
 

@@ -8,4 +8,5 @@ import io.ashlar.metadata.model.MirrorContent;
 
 /** The state of a mirror on one of this server's devices, for use outside its shard's loop. */
 @Internal
-public record HostedMirror(MirrorId id, DeviceId device, MirrorLabel label, MirrorContent content) {}
+public record HostedMirror(
+        MirrorId id, DeviceId device, MirrorLabel label, MirrorContent content) {}

@@ -92,7 +92,12 @@ public final class MirrorHost {
                 hosted.mirror()
                         .label()
                         .ifPresent(label ->
-                                all.add(new HostedMirror(id, hosted.device().device(), label, hosted.mirror().content()))));
+                                all.add(
+                                        new HostedMirror(
+                                                id,
+                                                hosted.device().device(),
+                                                label,
+                                                hosted.mirror().content()))));
         return all;
     }
 

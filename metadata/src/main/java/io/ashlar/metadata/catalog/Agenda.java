@@ -90,9 +90,11 @@ public record Agenda(
                                         ? last.serversSince
                                         : Math.max(appliedIndex, last.serversSince + 1))
                         .orElse(appliedIndex);
-        Set<ServerId> called = new HashSet<>(CoordinatorWork.serversWithWork(tables, observed.view()));
+        Set<ServerId> called =
+                new HashSet<>(CoordinatorWork.serversWithWork(tables, observed.view()));
         called.addAll(ServerSpace.reserving(tables));
-        return new Agenda(called,
+        return new Agenda(
+                called,
                 servers,
                 since,
                 tables.tally().mirrorsGone() + tables.cluster().snapshotsEnded(),

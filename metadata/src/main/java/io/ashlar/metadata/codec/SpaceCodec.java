@@ -39,7 +39,9 @@ final class SpaceCodec {
                                         f.getRunning()))
                         .toList(),
                 p.getRefusedList().stream()
-                        .map(r -> new SpaceDemand.RefusedCopy(new MirrorId(r.getMirror()), r.getFirst()))
+                        .map(r ->
+                                new SpaceDemand.RefusedCopy(
+                                        new MirrorId(r.getMirror()), r.getFirst()))
                         .toList());
     }
 
@@ -54,7 +56,9 @@ final class SpaceCodec {
         }
         new TreeMap<>(space.flattens())
                 .forEach((volume, headroom) ->
-                        p.addFlattensBuilder().setVolume(volume.value()).setHeadroomBytes(headroom));
+                        p.addFlattensBuilder()
+                                .setVolume(volume.value())
+                                .setHeadroomBytes(headroom));
         return p.build();
     }
 

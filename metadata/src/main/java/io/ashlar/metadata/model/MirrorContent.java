@@ -4,8 +4,8 @@ import io.ashlar.common.api.Internal;
 import java.util.Optional;
 
 /**
- * What a device holds of a mirror. An override needs this, because the tables may have changed since
- * the mirror was last in sync, or since the image from which its device was restored.
+ * What a device holds of a mirror. An override needs this, because the tables may have changed
+ * since the mirror was last in sync, or since the image from which its device was restored.
  */
 @Internal
 public enum MirrorContent {
@@ -13,7 +13,9 @@ public enum MirrorContent {
     /** Every block has content that the extent once had. */
     COMPLETE,
 
-    /** Complete, but only together with the parent snapshot from which the mirror inherits blocks. */
+    /**
+     * Complete, but only together with the parent snapshot from which the mirror inherits blocks.
+     */
     INHERITING,
 
     /** The mirror's first copy has not finished. */
@@ -23,8 +25,8 @@ public enum MirrorContent {
     MISSING;
 
     /**
-     * Says why an extent of the volume would lack blocks if a mirror with this content were promoted. Returns
-     * empty if the extent would only return to older content.
+     * Says why an extent of the volume would lack blocks if a mirror with this content were
+     * promoted. Returns empty if the extent would only return to older content.
      */
     public Optional<String> defect(VolumeRow volume) {
         return switch (this) {

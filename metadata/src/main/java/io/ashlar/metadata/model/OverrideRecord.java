@@ -11,7 +11,8 @@ import java.util.List;
  * @param epoch the volume's lease epoch after the override; the next coordinator has a later epoch
  * @param setVersion the version of the in-sync set that was replaced
  * @param kept the new in-sync set
- * @param abandoned the mirrors that were removed from the in-sync set. A mirror that is also kept did not exist on its device, and is created empty
+ * @param abandoned the mirrors that were removed from the in-sync set. A mirror that is also kept
+ *     did not exist on its device, and is created empty
  * @param operator the operator's name
  * @param reason the operator's reason
  * @param atMillis the operator's clock, in ms since 1970; for display only

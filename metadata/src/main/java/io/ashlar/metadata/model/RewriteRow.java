@@ -91,28 +91,53 @@ public record RewriteRow(
     }
 
     /**
- * Returns the row after a further attempt has started. Once writing has begun, the way back stays the same. Until then each attempt has its own, so that a delayed one cannot touch the snapshot of its successor.
- */
-public RewriteRow takenOverBy(RewriteRow next) {
-    boolean keep = progress.mixed() || progress.undo() == RewriteProgress.Undo.DELETION;
-    return new RewriteRow(volume, next.id, next.source, progress.mixed() ? previous : next.previous, (progress.mixed() && replaced) || isReplacedBy(next), false, next.attempt, next.owner, keep ? progress.resumed() : next.progress, next.updatedAtMillis);
-}
+     * Returns the row after a further attempt has started. Once writing has begun, the way back
+     * stays the same. Until then each attempt has its own, so that a delayed one cannot touch the
+     * snapshot of its successor.
+     */
+    public RewriteRow takenOverBy(RewriteRow next) {
+        boolean keep = progress.mixed() || progress.undo() == RewriteProgress.Undo.DELETION;
+        return new RewriteRow(
+                volume,
+                next.id,
+                next.source,
+                progress.mixed() ? previous : next.previous,
+                (progress.mixed() && replaced) || isReplacedBy(next),
+                false,
+                next.attempt,
+                next.owner,
+                keep ? progress.resumed() : next.progress,
+                next.updatedAtMillis);
+    }
 
-/** Whether a further attempt may start. One with another source must know that this one has written. */
-public boolean admits(RewriteRow next) {
-    return !isReplacedBy(next) || next.replaced;
-}
+    /**
+     * Whether a further attempt may start. One with another source must know that this one has
+     * written.
+     */
+    public boolean admits(RewriteRow next) {
+        return !isReplacedBy(next) || next.replaced;
+    }
 
-private boolean isReplacedBy(RewriteRow next) {
-    return progress.mixed() && !source.sameContent(next.source);
-}
+    private boolean isReplacedBy(RewriteRow next) {
+        return progress.mixed() && !source.sameContent(next.source);
+    }
 
-/** Returns the row for an attempt that is to replace what another source has written. */
-public RewriteRow replacing() {
-    return new RewriteRow(volume, id, source, previous, true, imported, attempt, owner, progress, updatedAtMillis);
-}
+    /** Returns the row for an attempt that is to replace what another source has written. */
+    public RewriteRow replacing() {
+        return new RewriteRow(
+                volume,
+                id,
+                source,
+                previous,
+                true,
+                imported,
+                attempt,
+                owner,
+                progress,
+                updatedAtMillis);
+    }
 
-/** Returns the row after a heartbeat. */
+    /** Returns the row after a heartbeat. */
     public RewriteRow updated(RewriteProgress next, long atMillis) {
         return new RewriteRow(
                 volume, id, source, previous, replaced, imported, attempt, owner, next, atMillis);

@@ -50,7 +50,9 @@ final class RecoveryTest {
         accepted(Cluster.register(2, 1));
         accepted(new Command.AcquireLease(VOLUME, holder(1, 1), false));
         change(new Command.Activate(EXTENT, 1, 1, List.of(OLD), 1, false));
-        accepted(new Command.PlanMirrors(EXTENT, 0, List.of(OLD), List.of(OLD), Optional.of(device(2))));
+        accepted(
+                new Command.PlanMirrors(
+                        EXTENT, 0, List.of(OLD), List.of(OLD), Optional.of(device(2))));
         change(new Command.AddMember(EXTENT, 1, 2, NEW));
         change(new Command.RemoveMember(EXTENT, 1, 3, OLD));
         accepted(new Command.PlanMirrors(EXTENT, 1, List.of(NEW), List.of(), Optional.empty()));
@@ -88,19 +90,26 @@ final class RecoveryTest {
         UnlistedMirror future = new UnlistedMirror(new MirrorId(99), VOLUME, EXTENT, device(1));
 
         refused(ErrorCode.INVALID, "not a former", new Command.RelistMirror(holder(1, 1), future));
-        assertInstanceOf(Answer.Rejected.class, catalog.submit(new Command.RelistMirror(holder(2, 1), FOUND)));
+        assertInstanceOf(
+                Answer.Rejected.class,
+                catalog.submit(new Command.RelistMirror(holder(2, 1), FOUND)));
     }
 
     @Test
     void aRelistedMirrorIsPromotedInsteadOfTheMissingOne() {
         relist();
         repair();
-        assertEquals(new Answer.Mirrors(List.of(OLD)), catalog.ask(new Query.ListOverrideCandidates(server(1))));
+        assertEquals(
+                new Answer.Mirrors(List.of(OLD)),
+                catalog.ask(new Query.ListOverrideCandidates(server(1))));
         reports(1, Map.of(OLD, MirrorContent.COMPLETE));
         reports(2, Map.of(NEW, MirrorContent.MISSING));
 
         refused(ErrorCode.CONFLICT, "promote mirror 1", override(NEW));
-        refused(ErrorCode.CONFLICT, "promote mirror 1", new Command.OverrideWithZeros(override(NEW)));
+        refused(
+                ErrorCode.CONFLICT,
+                "promote mirror 1",
+                new Command.OverrideWithZeros(override(NEW)));
         accepted(override(OLD));
         repair();
 
@@ -144,10 +153,17 @@ final class RecoveryTest {
         refused(ErrorCode.UNAVAILABLE, "not yet reported", override(NEW));
         Command.RegisterServer again = Cluster.register(2, 2);
         Command.OfferedDevice disk =
-                new Command.OfferedDevice(device(2), "/disk/2", 100 * Cluster.GIB, new DeviceGeneration(1, 1));
+                new Command.OfferedDevice(
+                        device(2), "/disk/2", 100 * Cluster.GIB, new DeviceGeneration(1, 1));
         accepted(
                 new Command.RegisterServer(
-                        again.server(), again.identity(), 2, again.zone(), again.peerAddress(), again.nbdAddress(), List.of(disk)));
+                        again.server(),
+                        again.identity(),
+                        2,
+                        again.zone(),
+                        again.peerAddress(),
+                        again.nbdAddress(),
+                        List.of(disk)));
         refused(ErrorCode.UNAVAILABLE, "not yet reported", override(NEW));
 
         catalog.ask(new Query.Heartbeat(server(2), 2, Cluster.ABLE));
@@ -171,14 +187,16 @@ final class RecoveryTest {
     }
 
     private boolean needed() {
-        return catalog.ask(new Query.SelectNeededMirrors(List.of(FOUND))).equals(new Answer.Mirrors(List.of(OLD)));
+        return catalog.ask(new Query.SelectNeededMirrors(List.of(FOUND)))
+                .equals(new Answer.Mirrors(List.of(OLD)));
     }
 
     private void reports(int server, Map<MirrorId, MirrorContent> candidates) {
         heartbeat(server, Set.of(device(server)), candidates);
     }
 
-    private void heartbeat(int server, Set<DeviceId> checked, Map<MirrorId, MirrorContent> candidates) {
+    private void heartbeat(
+            int server, Set<DeviceId> checked, Map<MirrorId, MirrorContent> candidates) {
         ServerLoad load = ServerLoad.NONE.withCheck(new MirrorCheck(checked, candidates));
         catalog.ask(new Query.Heartbeat(server(server), 1, Cluster.ABLE.withLoad(load)));
     }

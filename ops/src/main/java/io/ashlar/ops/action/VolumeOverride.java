@@ -62,7 +62,9 @@ public final class VolumeOverride {
                 .flatMap(report -> report.load().check().stream())
                 .flatMap(check -> Stream.ofNullable(check.candidates().get(chosen)))
                 .flatMap(content -> content.defect(view.volume()).stream())
-                .map(defect -> "mirror %s %s, so the override is refused without --accept-zeros".formatted(chosen, defect))
+                .map(defect ->
+                        "mirror %s %s, so the override is refused without --accept-zeros"
+                                .formatted(chosen, defect))
                 .findFirst();
     }
 
@@ -77,7 +79,12 @@ public final class VolumeOverride {
         OverrideReport report = report(view, extent, true);
         OverrideInSync override =
                 new OverrideInSync(
-                        extent.id(), extent.setVersion(), chosen, operator, reason, System.currentTimeMillis());
+                        extent.id(),
+                        extent.setVersion(),
+                        chosen,
+                        operator,
+                        reason,
+                        System.currentTimeMillis());
         Command command = acceptZeros ? new Command.OverrideWithZeros(override) : override;
         Polling polling = new Polling();
         Answer answer = metadata.submit(command);

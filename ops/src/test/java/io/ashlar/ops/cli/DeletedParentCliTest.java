@@ -60,7 +60,10 @@ class DeletedParentCliTest {
                         new HostPort("127.0.0.1", 8000 + n),
                         List.of(new Command.OfferedDevice(device(n), "/disk", 1L << 40))));
         ServerReport report =
-                new ServerReport("", List.of(), List.of(new ServerReport.DeviceSpace(device(n), 0, 1L << 40)));
+                new ServerReport(
+                        "",
+                        List.of(),
+                        List.of(new ServerReport.DeviceSpace(device(n), 0, 1L << 40)));
         catalog.ask(new Query.Heartbeat(server, 7, report.withAbilities(ServerReport.ABILITIES)));
     }
 

@@ -37,8 +37,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows "The cluster has changed since the image" in recovery.md. A metadata peer and a server with
- * two devices run in this process. All cases share one image, which saves their restarts.
+ * Follows "The cluster has changed since the image" in recovery.md. A metadata peer and a server
+ * with two devices run in this process. All cases share one image, which saves their restarts.
  */
 @Tag("long")
 @Timeout(240)
@@ -122,7 +122,9 @@ final class RestoredServerTest {
         String device = deviceOf("vm");
         Path exported = directory.resolve("vm.img");
         server.close();
-        run("device export %s --volume vm --origin %s --to %s".formatted(device, otherThan(device), exported));
+        run(
+                "device export %s --volume vm --origin %s --to %s"
+                        .formatted(device, otherThan(device), exported));
         assertArrayEquals(content, Files.readAllBytes(exported));
         startServer();
         ashlar("volume create new --size 1MiB --mirrors 1");
@@ -133,7 +135,8 @@ final class RestoredServerTest {
 
     private void refused(String reason, String volume, long mirror) {
         String output =
-                InProcessCommand.runToFailure(LIMIT, words(inCluster(override(volume, mirror) + " --accept-loss")));
+                InProcessCommand.runToFailure(
+                        LIMIT, words(inCluster(override(volume, mirror) + " --accept-loss")));
         assertTrue(output.contains(reason), output);
     }
 
@@ -154,7 +157,9 @@ final class RestoredServerTest {
         String id = mirrors(volume).get(0).get("device").asText();
         JsonNode devices = LocalCluster.json(ashlar("server list -o json")).findValue("devices");
         assertEquals(2, devices.size());
-        return devices.get(devices.get(0).get("id").asText().equals(id) ? 0 : 1).get("path").asText();
+        return devices.get(devices.get(0).get("id").asText().equals(id) ? 0 : 1)
+                .get("path")
+                .asText();
     }
 
     private String otherThan(String device) {
@@ -169,7 +174,9 @@ final class RestoredServerTest {
         HostPort any = new HostPort("127.0.0.1", 0);
         List<ServerConfig.OneDevice> devices =
                 Stream.of("d1", "d2")
-                        .map(name -> new ServerConfig.OneDevice(machine().resolve(name), new ByteSize(128L * MIB)))
+                        .map(name ->
+                                new ServerConfig.OneDevice(
+                                        machine().resolve(name), new ByteSize(128L * MIB)))
                         .toList();
         ServerConfig config =
                 new ServerConfig(
@@ -217,7 +224,12 @@ final class RestoredServerTest {
 
     private BulkClient attach(String volume) {
         return BulkClient.attach(
-                new BulkExport(List.of(server.nbd()), volume, Optional.empty(), () -> {}, BulkExport.PATIENCE),
+                new BulkExport(
+                        List.of(server.nbd()),
+                        volume,
+                        Optional.empty(),
+                        () -> {},
+                        BulkExport.PATIENCE),
                 List.of());
     }
 

@@ -23,7 +23,8 @@ import java.util.List;
 /**
  * Validates an operator's override, and turns it into a log event. An override replaces an extent's
  * in-sync set after its members are lost, and may lose writes (guarantee P6 in protocol.md). It is
- * refused while a reachable in-sync mirror can serve the volume without data loss, and if the chosen mirror lacks blocks, unless the operator accepts that too.
+ * refused while a reachable in-sync mirror can serve the volume without data loss, and if the
+ * chosen mirror lacks blocks, unless the operator accepts that too.
  */
 final class OverridePlans {
 
@@ -40,7 +41,8 @@ final class OverridePlans {
         return override(tables, leader, c.override(), true);
     }
 
-    private static Decision override(TablesView tables, LeaderView leader, Command.OverrideInSync c, boolean acceptZeros) {
+    private static Decision override(
+            TablesView tables, LeaderView leader, Command.OverrideInSync c, boolean acceptZeros) {
         checkText("operator", c.operator(), MAX_OPERATOR);
         checkText("reason", c.reason(), MAX_REASON);
         ExtentRow row =

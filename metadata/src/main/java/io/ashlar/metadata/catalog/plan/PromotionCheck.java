@@ -22,7 +22,9 @@ import java.util.Optional;
 record PromotionCheck(TablesView tables, LeaderView leader, VolumeRow volume, ExtentRow extent) {
 
     /**
-     * Returns the mirror's content, or refuses the mirror. A mirror counts as complete if its extent has never been served, or if its server runs an earlier version, which reports no content.
+     * Returns the mirror's content, or refuses the mirror. A mirror counts as complete if its
+     * extent has never been served, or if its server runs an earlier version, which reports no
+     * content.
      */
     MirrorContent examine(MirrorId mirror, boolean acceptZeros) {
         if (extent.history().isEmpty() || isOnEarlierVersion(mirror)) {
@@ -33,8 +35,10 @@ record PromotionCheck(TablesView tables, LeaderView leader, VolumeRow volume, Ex
         if (defect.isEmpty()) {
             return content;
         }
-        Optional<MirrorId> complete = extent.mirrors().stream().filter(this::isComplete).findFirst();
-        String problem = "mirror %s on server '%s' %s".formatted(mirror, server(mirror), defect.get());
+        Optional<MirrorId> complete =
+                extent.mirrors().stream().filter(this::isComplete).findFirst();
+        String problem =
+                "mirror %s on server '%s' %s".formatted(mirror, server(mirror), defect.get());
         // Repair would delete the complete mirror in favour of the empty one.
         if (complete.isPresent() && (!acceptZeros || content == MirrorContent.MISSING)) {
             throw new Refusal(

@@ -21,9 +21,9 @@ import java.util.stream.Stream;
 
 /**
  * Validates the commands with which servers help to detect rollbacks and to recover from them, and
- * turns them into log events. A coordinator reports up to which write each of its extents is flushed.
- * A server reports that its mirrors were restored to an older state, or that it still has a former mirror (protocol.md,
- * "Rolled-back servers").
+ * turns them into log events. A coordinator reports up to which write each of its extents is
+ * flushed. A server reports that its mirrors were restored to an older state, or that it still has
+ * a former mirror (protocol.md, "Rolled-back servers").
  */
 final class RollbackPlans {
 
@@ -68,7 +68,10 @@ final class RollbackPlans {
         DeviceRow device = ServerPlans.device(tables, server.id(), found.device());
         ExtentRow extent =
                 RecoveryRule.extentOf(tables, found)
-                        .orElseThrow(() -> new Refusal(ErrorCode.NOT_FOUND, "no extent with id " + found.extent()));
+                        .orElseThrow(() ->
+                                new Refusal(
+                                        ErrorCode.NOT_FOUND,
+                                        "no extent with id " + found.extent()));
         if (extent.mirrors().contains(found.mirror())) {
             return new Decision.Answered(new Answer.Done());
         }
@@ -76,11 +79,13 @@ final class RollbackPlans {
                 || tables.locations().get(found.mirror()).isPresent()) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "mirror %s is not a former mirror of extent %s".formatted(found.mirror(), extent.id()));
+                    "mirror %s is not a former mirror of extent %s"
+                            .formatted(found.mirror(), extent.id()));
         }
         if (!RecoveryRule.isUnavailable(tables, extent)) {
             throw new Refusal(
-                    ErrorCode.CONFLICT, "extent %s has a reachable in-sync mirror".formatted(extent.id()));
+                    ErrorCode.CONFLICT,
+                    "extent %s has a reachable in-sync mirror".formatted(extent.id()));
         }
         return new Decision.Proposed(
                 new Event.MirrorsPlanned(
@@ -89,7 +94,9 @@ final class RollbackPlans {
                         with(extent.mirrors(), found.mirror()),
                         with(extent.retiring(), found.mirror()),
                         tables.cluster().next(),
-                        List.of(new LocationRow(found.mirror(), extent.id(), server.id(), device.id()))));
+                        List.of(
+                                new LocationRow(
+                                        found.mirror(), extent.id(), server.id(), device.id()))));
     }
 
     private static List<MirrorId> with(List<MirrorId> mirrors, MirrorId another) {

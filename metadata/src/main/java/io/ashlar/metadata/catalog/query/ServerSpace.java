@@ -39,7 +39,13 @@ public final class ServerSpace {
                     }
                 });
         List<VolumeId> asking =
-                leader.reports().getOrDefault(server, ServerReport.NONE).load().demand().flattens().stream()
+                leader
+                        .reports()
+                        .getOrDefault(server, ServerReport.NONE)
+                        .load()
+                        .demand()
+                        .flattens()
+                        .stream()
                         .map(SpaceDemand.Flatten::volume)
                         .toList();
         Map<VolumeId, Long> granted = new HashMap<>();

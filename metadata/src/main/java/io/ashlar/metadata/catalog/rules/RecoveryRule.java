@@ -13,7 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides which out-of-date mirrors an operator may need for an override (protocol.md, "Overrides").
+ * Decides which out-of-date mirrors an operator may need for an override (protocol.md,
+ * "Overrides").
  */
 public final class RecoveryRule {
 
@@ -24,14 +25,18 @@ public final class RecoveryRule {
         return extent.current().stream().noneMatch(m -> Availability.isOnline(tables, m));
     }
 
-    /** Returns the reachable mirrors of the unavailable extents that have ever been served, in the order of the extents. */
+    /**
+     * Returns the reachable mirrors of the unavailable extents that have ever been served, in the
+     * order of the extents.
+     */
     public static List<LocationRow> candidates(TablesView tables) {
         Availability availability = new Availability(tables, Set.of());
         List<LocationRow> found = new ArrayList<>();
         tables.unsettled()
                 .scan((id, _) -> {
                     ExtentRow extent = tables.extents().get(id).orElseThrow();
-                    if (!extent.history().isEmpty() && extent.current().stream().noneMatch(availability::has)) {
+                    if (!extent.history().isEmpty()
+                            && extent.current().stream().noneMatch(availability::has)) {
                         extent.mirrors().stream()
                                 .filter(availability::has)
                                 .forEach(m -> found.add(tables.locations().get(m).orElseThrow()));
