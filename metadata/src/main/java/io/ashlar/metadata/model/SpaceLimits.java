@@ -32,14 +32,6 @@ public record SpaceLimits(long usableBytes) {
         return Math.max(MIN_HEADROOM, Math.min(usableBytes, LARGEST_SCALE) / 16);
     }
 
-    /**
-     * Returns the free space at which the catch-up of a returning mirror stops, if the device holds
-     * snapshots. It may use the headroom, because it stores only what clients have written.
-     */
-    public long catchUpBytes() {
-        return nearlyFullBytes() + nearlyFullBytes() / 4;
-    }
-
     /** Returns the free space below which scheduled snapshots are deleted. */
     public long nearlyFullBytes() {
         return Math.min(MAX_NEARLY_FULL, usableBytes / 32);

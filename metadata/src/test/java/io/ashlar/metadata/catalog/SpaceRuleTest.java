@@ -125,7 +125,7 @@ class SpaceRuleTest {
 
         assertTrue(SpaceRule.nearlyFull(space(usable, threshold - 1)));
         assertFalse(SpaceRule.nearlyFull(space(usable, threshold)));
-        assertTrue(limits.catchUpBytes() > threshold);
+
         assertTrue(limits.headroomBytes() >= 2 * threshold);
         assertTrue(limits.startBytes() > limits.headroomBytes());
     }

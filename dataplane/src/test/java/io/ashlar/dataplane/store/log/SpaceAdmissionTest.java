@@ -176,14 +176,13 @@ final class SpaceAdmissionTest {
     }
 
     @Test
-    void aReturningMirrorStopsBeforeSnapshotsWouldBeDeleted() {
+    void aReturningMirrorCatchesUpOnANearlyFullDeviceWithSnapshots() {
         writeUpTo(M1, 12 * MIB);
         assertTrue(change(M1, new Change.Snapshot(new SnapshotId(1))));
         assertTrue(write(M2));
         startResync();
 
-        long free = copyUntilRefused();
-        assertTrue(free >= limits().nearlyFullBytes() && free < limits().headroomBytes());
+        assertTrue(copyUntilRefused() < BYTES);
     }
 
     @Test

@@ -15,8 +15,9 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Stops a resync before it takes the space that clients need ({@link SpaceLimits}). The first copy
- * of a mirror stops at the headroom. A returning mirror may go on, but not so far that snapshots
- * would be deleted. Runs on the device thread, except for {@link #refused()}.
+ * of a mirror stops at the headroom. A returning mirror may use all free space, as the clients'
+ * writes that it has missed would have: writes may be waiting for it. Runs on the device thread,
+ * except for {@link #refused()}.
  */
 final class CopyAdmission {
 
@@ -54,16 +55,12 @@ final class CopyAdmission {
         if (isFirstCopy(mirror)) {
             return left >= limits.headroomBytes();
         }
-        return left >= limits.catchUpBytes() || (left >= 0 && !holdsSnapshots());
+        return left >= 0;
     }
 
     private boolean isFirstCopy(MirrorState mirror) {
         return mirror.row.standing().roster().equals(Roster.NONE)
                 && !returning.contains(mirror.row.id());
-    }
-
-    private boolean holdsSnapshots() {
-        return device.mirrors.values().stream().anyMatch(each -> !each.versions.cuts().isEmpty());
     }
 
     /** Records that a copied page was refused for lack of space. */
