@@ -82,8 +82,7 @@ final class MirrorSession {
     /** Blocks that an earlier resync left to copy, as of the last {@code Fenced}. */
     private BlockSet stale = new BlockSet();
 
-    /** The highest seq that the mirror shared with the extent when its last resync began. */
-    private long sharedThrough;
+    private final CatchUp catchUp = new CatchUp();
 
     /** Whether the mirror is known to hold everything that any member can read (H39). */
     private boolean verified;
@@ -256,16 +255,12 @@ final class MirrorSession {
      * @param shared the result of {@link #lastShared}
      */
     void resyncsAfter(long shared) {
-        sharedThrough = shared;
+        catchUp.resyncStarts(shared, stale);
         verified |= shared == 0;
     }
 
-    /**
-     * Whether this resync target's version of a block with this seq, if it has one, is the extent's
-     * too. That is unknown for a block that an earlier resync left stale.
-     */
-    boolean shares(long block, long seq) {
-        return seq <= sharedThrough && !stale.contains(block);
+    CatchUp catchUp() {
+        return catchUp;
     }
 
     boolean verified() {

@@ -193,9 +193,6 @@ final class Resync {
      */
     private boolean ready;
 
-    /** When a source first returned a lost version. */
-    private OptionalLong firstLostAt = OptionalLong.empty();
-
     /** The member that lists what changed; null before {@link #begin}. */
     private @Nullable MirrorSession listSource;
 
@@ -514,10 +511,9 @@ final class Resync {
      * has joined. The wait is limited, because the extent lacks a mirror meanwhile.
      */
     private boolean awaitsRetiringMirror() {
-        long since = firstLostAt.orElse(state.now());
-        firstLostAt = OptionalLong.of(since);
+        long waited = target.catchUp().lostFor(state.now());
         return !state.retiring(target)
-                && state.now() - since < RETIRING_WAIT
+                && waited < RETIRING_WAIT
                 && state.sessions().stream()
                         .anyMatch(session ->
                                 state.retiring(session)

@@ -60,7 +60,9 @@ final class VersionMerge {
                 filled =
                         filled.filledFrom(
                                 history(answer),
-                                seq -> answer.member() || answer.session().shares(block, seq));
+                                seq ->
+                                        answer.member()
+                                                || answer.session().catchUp().shares(block, seq));
             }
         }
         return filled;
