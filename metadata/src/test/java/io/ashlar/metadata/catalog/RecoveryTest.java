@@ -95,6 +95,16 @@ final class RecoveryTest {
                 catalog.submit(new Command.RelistMirror(holder(2, 1), FOUND)));
     }
 
+    /** The server would otherwise delete the parent that such a mirror reads from. */
+    @Test
+    void aServerLearnsOfItsCandidatesBeforeItsSessionHasReturned() {
+        relist();
+        accepted(new Command.ExpireServer(server(1), 1));
+        assertEquals(
+                new Answer.Mirrors(List.of(OLD)),
+                catalog.ask(new Query.ListOverrideCandidates(server(1))));
+    }
+
     @Test
     void aRelistedMirrorIsPromotedInsteadOfTheMissingOne() {
         relist();

@@ -123,8 +123,7 @@ public final class MirrorLists {
     /** Lists the first mirrors on a server that an override could promote. */
     public static Answer candidates(TablesView tables, Query.ListOverrideCandidates q) {
         return new Answer.Mirrors(
-                RecoveryRule.candidates(tables).stream()
-                        .filter(at -> at.server().equals(q.server()))
+                RecoveryRule.candidates(tables, q.server()).stream()
                         .limit(MirrorCheck.MAX_CANDIDATES)
                         .map(LocationRow::mirror)
                         .toList());

@@ -31,14 +31,29 @@ public final class RecoveryRule {
      */
     public static List<LocationRow> candidates(TablesView tables) {
         Availability availability = new Availability(tables, Set.of());
+        return ofUnavailable(tables, availability).stream()
+                .filter(at -> availability.has(at.mirror()))
+                .toList();
+    }
+
+    /**
+     * Returns a server's mirrors of those extents, also while its session has expired or a device
+     * has failed.
+     */
+    public static List<LocationRow> candidates(TablesView tables, ServerId server) {
+        return ofUnavailable(tables, new Availability(tables, Set.of())).stream()
+                .filter(at -> at.server().equals(server))
+                .toList();
+    }
+
+    private static List<LocationRow> ofUnavailable(TablesView tables, Availability availability) {
         List<LocationRow> found = new ArrayList<>();
         tables.unsettled()
                 .scan((id, _) -> {
                     ExtentRow extent = tables.extents().get(id).orElseThrow();
                     if (!extent.history().isEmpty()
                             && extent.current().stream().noneMatch(availability::has)) {
-                        extent.mirrors().stream()
-                                .filter(availability::has)
+                        extent.mirrors()
                                 .forEach(m -> found.add(tables.locations().get(m).orElseThrow()));
                     }
                 });
