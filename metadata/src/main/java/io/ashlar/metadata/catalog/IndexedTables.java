@@ -246,6 +246,11 @@ record IndexedTables(Tables rows, Indexes indexes) implements Tables {
     }
 
     @Override
+    public Table<VolumeId, Long> rewriteChanges() {
+        return rows.rewriteChanges();
+    }
+
+    @Override
     public Table<Long, NewsRow> news() {
         return rows.news();
     }

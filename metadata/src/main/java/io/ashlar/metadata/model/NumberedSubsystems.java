@@ -24,9 +24,12 @@ public final class NumberedSubsystems {
     /**
      * Returns whether a new publication could otherwise admit the writes of an ended one. The list
      * does not record which nodes had those. A Kubernetes node has the number in its own NQN.
+     *
+     * @param rewriteChanges the changes of the list that only rewrites are known to have made
      */
-    public static boolean isNeeded(Publications before, String node, boolean readOnly) {
-        boolean anyEnded = before.changes() > before.rows().size();
+    public static boolean isNeeded(
+            Publications before, long rewriteChanges, String node, boolean readOnly) {
+        boolean anyEnded = before.changes() - rewriteChanges > before.rows().size();
         return anyEnded && !readOnly && Publications.isHost(node) && !NodeNqn.isNodeId(node);
     }
 

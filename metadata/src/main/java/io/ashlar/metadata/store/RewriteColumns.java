@@ -31,5 +31,15 @@ final class RewriteColumns {
                     Column.parser("holds", Rewrites.HoldRow.parser(), HoldCodec::decode),
                     _ -> Store.FORMAT);
 
+    static final Column<VolumeId, Long> REWRITE_CHANGES =
+            new Column<>(
+                    Database.DEFAULT,
+                    "rewrite_changes",
+                    id -> Keys.number(id.value()),
+                    bytes -> new VolumeId(Keys.number(bytes)),
+                    Keys::number,
+                    Keys::number,
+                    _ -> Store.FORMAT);
+
     private RewriteColumns() {}
 }

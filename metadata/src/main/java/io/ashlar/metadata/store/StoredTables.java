@@ -206,6 +206,11 @@ record StoredTables(
     }
 
     @Override
+    public Table<VolumeId, Long> rewriteChanges() {
+        return new StoredTable<>(RewriteColumns.REWRITE_CHANGES, bytes);
+    }
+
+    @Override
     public Table<Long, NewsRow> news() {
         return new StoredTable<>(Column.NEWS, bytes);
     }

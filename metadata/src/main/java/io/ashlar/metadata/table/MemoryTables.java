@@ -95,6 +95,7 @@ public final class MemoryTables implements Tables {
     private final Table<UUID, Long> operationOwners = new Sorted<>(new TreeMap<>(UUIDS));
     private final Table<VolumeId, RewriteRow> rewrites = new Sorted<>(new TreeMap<>());
     private final Table<UUID, HoldRow> holds = new Sorted<>(new TreeMap<>(UUIDS));
+    private final Table<VolumeId, Long> rewriteChanges = new Sorted<>(new TreeMap<>());
     private final Table<Long, NewsRow> news = new Sorted<>(new TreeMap<>());
     private NewsRange newsRange = NewsRange.EMPTY;
     private Tally tally = Tally.NOTHING;
@@ -251,6 +252,11 @@ public final class MemoryTables implements Tables {
     @Override
     public Table<UUID, HoldRow> holds() {
         return holds;
+    }
+
+    @Override
+    public Table<VolumeId, Long> rewriteChanges() {
+        return rewriteChanges;
     }
 
     @Override

@@ -164,6 +164,11 @@ public interface Tables extends TablesView {
     }
 
     @Override
+    default Table<VolumeId, Long> rewriteChanges() {
+        return new AbsentTable<>();
+    }
+
+    @Override
     Table<Long, NewsRow> news();
 
     /** Replaces the range of stored cluster events. */

@@ -183,6 +183,14 @@ public interface TablesView {
         return new AbsentTable<>();
     }
 
+    /**
+     * Maps a volume that was never published, except to its rewrites, to the number of changes that
+     * these made to its publications.
+     */
+    default TableView<VolumeId, Long> rewriteChanges() {
+        return new AbsentTable<>();
+    }
+
     /** The most recent cluster events, by number. */
     TableView<Long, NewsRow> news();
 

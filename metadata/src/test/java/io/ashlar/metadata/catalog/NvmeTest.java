@@ -28,6 +28,7 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.NvmePaths;
 import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.TableRow;
@@ -292,6 +293,20 @@ class NvmeTest {
         assertEquals(HOST, repeated.volume().publications().rows().getLast().node());
         for (String host : List.of(OTHER, node, "nqn.reader")) {
             assertEquals(List.of(plain), published(host));
+        }
+    }
+
+    @Test
+    void aRewriteIsNoEndedPublicationOfAHost() {
+        allListen();
+        String plain = nqn(Optional.empty()).toString();
+        for (String expected : List.of(plain, plain + ":p7")) {
+            RewriteAttempt rewrite = new RewriteAttempt(catalog.tables(), db);
+            accepted(rewrite.start(RewriteAttempt.BACKUP, false));
+            accepted(rewrite.end(RewriteRow.End.UNDONE));
+            accepted(publish("db", HOST));
+            assertEquals(List.of(expected), published(HOST));
+            accepted(new Command.UnpublishVolume("db", HOST, 0));
         }
     }
 

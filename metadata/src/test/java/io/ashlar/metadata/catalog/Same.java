@@ -43,6 +43,7 @@ public final class Same {
         assertEquals(rows(expected.operationOwners()), rows(actual.operationOwners()));
         assertEquals(rows(expected.rewrites()), rows(actual.rewrites()));
         assertEquals(rows(expected.holds()), rows(actual.holds()));
+        assertEquals(rows(expected.rewriteChanges()), rows(actual.rewriteChanges()));
         assertEquals(rows(expected.news()), rows(actual.news()));
         assertEquals(expected.newsRange(), actual.newsRange());
         assertEquals(expected.tally(), actual.tally());

@@ -41,6 +41,7 @@ final class RewriteChanges {
                         .with(RewriteRow.NODE, false, false);
         tables.volumes().put(volume.id(), volume.published(exclusive).withLabels(labels));
         tables.rewrites().put(volume.id(), row);
+        countChange(tables, volume);
         return new Applied(new Answer.Rewrites(List.of(row), false, row.updatedAtMillis()));
     }
 
@@ -80,6 +81,17 @@ final class RewriteChanges {
         VolumeRow now = volume.published(volume.publications().empty()).withLabels(labels);
         tables.volumes().put(volume.id(), now);
         tables.rewrites().remove(volume.id());
+        countChange(tables, volume);
         return now;
+    }
+
+    /**
+     * Counts a rewrite's change of the publications, unless the volume has had a real publication.
+     */
+    private static void countChange(Tables tables, VolumeRow before) {
+        long changes = before.publications().changes();
+        if (tables.rewriteChanges().get(before.id()).orElse(0L) == changes) {
+            tables.rewriteChanges().put(before.id(), changes + 1);
+        }
     }
 }

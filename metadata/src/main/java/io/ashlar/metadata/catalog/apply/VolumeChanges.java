@@ -154,6 +154,7 @@ final class VolumeChanges {
             }
             tables.extents().remove(id);
         }
+        tables.rewriteChanges().remove(volume.id());
         tables.volumes().remove(volume.id());
     }
 }

@@ -87,7 +87,8 @@ final class PublicationPlans {
             SnapshotPlans.checkServers(
                     tables, leader.reports(), ServerReport.PUBLICATIONS, "publications");
         }
-        if (NumberedSubsystems.isNeeded(now, c.node(), readOnly)) {
+        long rewriteChanges = tables.rewriteChanges().get(target.volume().id()).orElse(0L);
+        if (NumberedSubsystems.isNeeded(now, rewriteChanges, c.node(), readOnly)) {
             SnapshotPlans.checkServers(
                     tables,
                     leader.reports(),
