@@ -36,6 +36,19 @@ final class LostVersions {
         return changed;
     }
 
+    /**
+     * Records a member's versions that stay lost, and that the best history does not have under
+     * their seq.
+     */
+    void addOwn(BlockHistory own, BlockHistory best, Set<MirrorId> mirrors) {
+        for (BlockHistory.Version version : own.lost()) {
+            if (version.kind() == PageImage.LOST
+                    && best.versions().stream().noneMatch(other -> other.seq() == version.seq())) {
+                searched.put(new Key(own.block(), version.seq()), mirrors);
+            }
+        }
+    }
+
     /** Returns the blocks of an image with a lost version that one of the mirrors may hold. */
     BlockSet recoverable(PageImage image, Collection<MirrorId> mirrors) {
         BlockSet blocks = new BlockSet();

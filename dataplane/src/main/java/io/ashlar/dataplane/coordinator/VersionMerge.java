@@ -26,7 +26,11 @@ final class VersionMerge {
         this.base =
                 answers.stream()
                         .filter(answer -> answer.member() && answer.history(block).isPresent())
-                        .min(Comparator.comparingLong(answer -> history(answer).unknownThrough()));
+                        .min(
+                                Comparator.comparingLong((HistoryQuery answer) ->
+                                                history(answer).unknownThrough())
+                                        .thenComparingInt(
+                                                answer -> filled(history(answer)).lost().size()));
     }
 
     private BlockHistory history(HistoryQuery answer) {
@@ -45,7 +49,10 @@ final class VersionMerge {
     Optional<BlockHistory> improved(HistoryQuery member) {
         BlockHistory own = history(member);
         BlockHistory best = best().orElseThrow();
-        if (best.unknownThrough() < own.unknownThrough()
+        // Members can hold one version under different seqs, after a repair behind a damaged block
+        // map.
+        boolean onlyUnderOtherSeq = best.lost().isEmpty() && !filled(own).lost().isEmpty();
+        if ((best.unknownThrough() < own.unknownThrough() || onlyUnderOtherSeq)
                 && base.orElseThrow().hasSnapshotsOf(member)
                 && best.covers(own)) {
             return Optional.of(best);

@@ -179,18 +179,20 @@ final class VersionRepair {
         if (best.isEmpty()) {
             return;
         }
+        Set<MirrorId> searched = merge.exhausted();
         for (HistoryQuery answer : queries) {
             if (!answer.member()) {
                 continue;
             }
             if (answer.history(block).isPresent()) {
-                merge.improved(answer).ifPresent(better -> copy(answer.session(), better));
+                Optional<BlockHistory> better = merge.improved(answer);
+                better.ifPresent(history -> copy(answer.session(), history));
+                lost.addOwn(better.orElse(answer.history(block).get()), best.get(), searched);
             } else {
                 answer.corruptSeq(block)
                         .ifPresent(seq -> repairCurrent(answer.session(), seq, best.get()));
             }
         }
-        Set<MirrorId> searched = merge.exhausted();
         if (lost.add(best.get(), searched) && searched.containsAll(state.row().inSync())) {
             state.port.noted(new Note.BlockUnreadable(state.extent(), block));
         }

@@ -72,6 +72,23 @@ final class OldVersionsTest {
         assertEquals("2 5 9", block.on(A));
     }
 
+    /** A block that was repaired behind a damaged block map has a higher seq than on the others. */
+    @Test
+    void aLostVersionIsRestoredFromAMemberThatHasItUnderAnotherSeq() {
+        given("4! 9", "2 9");
+        scrub(A);
+        assertEquals("2 9", block.on(A));
+    }
+
+    @Test
+    void aSurplusMirrorLeavesThoughEachMemberHasLostAVersionUnderItsOwnSeq() {
+        use(CoordinatorFixture.wantingOneMirror());
+        given("2! 9", "4! 9");
+        fixture.retire(A);
+        block.serve(5000);
+        assertEquals(List.of(B), inSync());
+    }
+
     @Test
     void aMirrorThatHasDroppedASnapshotCannotRestoreUnknownVersions() {
         given("8? 9", "9");
