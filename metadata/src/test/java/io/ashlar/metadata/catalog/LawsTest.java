@@ -13,6 +13,7 @@ import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.catalog.apply.Renumbering;
 import io.ashlar.metadata.catalog.query.CoordinatorWork;
 import io.ashlar.metadata.catalog.rules.Availability;
+import io.ashlar.metadata.catalog.rules.RecoveryRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.MemberEvent;
@@ -369,7 +370,9 @@ class LawsTest {
                         !CoordinatorWork.needingCoordinator(
                                                 tables, Observed.NOTHING.view(), server.id())
                                         .isEmpty()
-                                || !CoordinatorWork.replanned(tables, server.id()).isEmpty(),
+                                || !CoordinatorWork.replanned(tables, server.id()).isEmpty()
+                                || RecoveryRule.candidates(tables, server.id()).stream()
+                                        .anyMatch(at -> Availability.isOnline(tables, at.mirror())),
                         notice.work());
                 assertEquals(
                         rows.equals(tables.servers().rows()), notice.servers() == last.servers());
