@@ -169,6 +169,12 @@ final class Balancing {
                 && !row.retiring().contains(move.to())) {
             return true; // the old mirror stays, as the replacement of a third one
         }
+        if (row.move().isEmpty()
+                && row.retiring().isEmpty()
+                && row.mirrors().size()
+                        <= tables().volumes().get(row.volume()).orElseThrow().policy().mirrors()) {
+            return true; // both mirrors stay, because the volume's number of mirrors was raised
+        }
         if (freeBytes(device(move.to()), reports) == 0
                 && !row.inSync().contains(move.to())
                 && row.current().stream()

@@ -43,6 +43,12 @@ final class SimulationTest {
         assertClean(2_026_726_249L);
     }
 
+    /** The target of a move is full, and becomes a further mirror of the volume. */
+    @Test
+    void aMoveEndsWhenTheNumberOfMirrorsIsRaised() {
+        assertClean(26_682_539);
+    }
+
     /** The outage begins after the lease was released, and before the successor has it. */
     @Test
     void theOldCoordinatorServesWhileItsSuccessorWaitsForMetadata() {
