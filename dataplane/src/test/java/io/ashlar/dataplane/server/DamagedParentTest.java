@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.ashlar.common.block.Blocks;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.Await;
 import io.ashlar.dataplane.store.log.DeviceInspector;
 import io.ashlar.metadata.api.Answer;
@@ -97,6 +98,22 @@ final class DamagedParentTest {
             assertInstanceOf(Answer.Volume.class, cluster.client().submit(clone));
         }
         Command delete = new Command.DeleteVolume("base", true, true);
+        VolumeId base =
+                ((Answer.Volume) cluster.client().ask(new Query.ShowVolume("base")))
+                        .view()
+                        .volume()
+                        .id();
         assertEquals(new Answer.Done(), cluster.client().submit(delete));
+        // A server that stops during the trim needs a resync, which would replace the damaged
+        // block.
+        Await.until(
+                "the deleted volume is idle",
+                60,
+                () ->
+                        cluster.client().ask(new Query.ReadVolume(base))
+                                        instanceof Answer.Volume found
+                                && found.view().volume().trimmed()
+                                && found.view().volume().lease().holder().isEmpty()
+                                && found.view().extents().getFirst().inSync().size() == 3);
     }
 }
