@@ -67,10 +67,22 @@ class RewriteIT {
         CLUSTER.close();
     }
 
+    /** The first heartbeats of a server report no space yet. */
     private static ServerReport.DeviceSpace space() {
+        return Await.until(
+                        "the server reports its device",
+                        LIMIT,
+                        RewriteIT::spaces,
+                        spaces -> !spaces.isEmpty())
+                .getFirst();
+    }
+
+    private static List<ServerReport.DeviceSpace> spaces() {
         Answer.Servers servers =
                 (Answer.Servers) CLUSTER.metadata().ask(new Query.ListServers(true));
-        return servers.reports().values().iterator().next().devices().getFirst();
+        return servers.reports().values().stream()
+                .flatMap(report -> report.devices().stream())
+                .toList();
     }
 
     private static String ashlar(String line, String... more) {
