@@ -6,7 +6,7 @@
 
   <groupId>io.ashlar</groupId>
   <artifactId>ashlar</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.2.0</version>
   <packaging>pom</packaging>
   <name>Ashlar</name>
   <description>Distributed, mirrored block storage over NBD.</description>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.ashlar</groupId>
     <artifactId>ashlar</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
 
   <artifactId>ashlar-common</artifactId>
@@ -33,4 +33,14 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <resources>
+      <resource>
+        <!-- Version.CURRENT reads the project version from a resource. -->
+        <directory>src/main/resources</directory>
+        <filtering>true</filtering>
+      </resource>
+    </resources>
+  </build>
 </project>

@@ -144,7 +144,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: driver
-          image: "localhost/ashlar:0.1.0-SNAPSHOT"
+          image: "localhost/ashlar:0.2.0"
           imagePullPolicy: IfNotPresent
           envFrom:
             - configMapRef:

@@ -27,6 +27,17 @@ import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cli.session.StandardOutput;
 import io.ashlar.ops.daemon.DeviceOption;
 import io.ashlar.ops.daemon.Preloading;
+
+import org.slf4j.bridge.SLF4JBridgeHandler;
+
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.TypeConversionException;
+
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -37,14 +48,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import org.slf4j.bridge.SLF4JBridgeHandler;
-import picocli.CommandLine;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ScopeType;
-import picocli.CommandLine.TypeConversionException;
 
 /**
  * The entry point and root command of {@code ashlar}. Its global options are accepted before or
@@ -54,7 +57,6 @@ import picocli.CommandLine.TypeConversionException;
         name = "ashlar",
         description = "Distributed, mirrored block storage over NBD.",
         mixinStandardHelpOptions = true,
-        version = "ashlar " + Version.CURRENT,
         scope = ScopeType.INHERIT,
         sortOptions = false)
 public final class Ashlar {
@@ -180,6 +182,7 @@ public final class Ashlar {
         // No option needs picocli's converters for these types, and loading them takes time.
         System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
         CommandLine ashlar = new CommandLine(new Ashlar(session));
+        ashlar.getCommandSpec().version("ashlar " + Version.CURRENT);
         Subcommands.neededFor(arguments, session, devClusters, out, err)
                 .forEach(ashlar::addSubcommand);
         ashlar.registerConverter(ByteSize.class, strictly(ByteSize::parse))
