@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.ashlar.common.api.Internal;
+
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
@@ -12,7 +13,15 @@ import japicmp.model.JApiBehavior;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiHasAccessModifier;
+import japicmp.model.JApiHasAnnotations;
 import japicmp.model.JApiParameter;
+
+import javassist.CtClass;
+import javassist.Modifier;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,10 +31,6 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javassist.CtClass;
-import javassist.Modifier;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
 /**
  * A program that was compiled against a release still compiles and links: japicmp compares the
@@ -104,12 +109,21 @@ class JavaApiIT {
     }
 
     /** New members count too: a new abstract method breaks the classes that implement its type. */
-    private static boolean isApi(JApiHasAccessModifier member) {
-        return member.getAccessModifier()
-                .getOldModifier()
-                .map(access ->
-                        access == AccessModifier.PUBLIC || access == AccessModifier.PROTECTED)
-                .orElse(true);
+    private static <T extends JApiHasAccessModifier & JApiHasAnnotations> boolean isApi(T member) {
+        return !wasInternal(member)
+                && member.getAccessModifier()
+                        .getOldModifier()
+                        .map(access ->
+                                access == AccessModifier.PUBLIC
+                                        || access == AccessModifier.PROTECTED)
+                        .orElse(true);
+    }
+
+    private static boolean wasInternal(JApiHasAnnotations member) {
+        return member.getAnnotations().stream()
+                .filter(annotation -> annotation.getOldAnnotation().isPresent())
+                .anyMatch(annotation ->
+                        annotation.getFullyQualifiedName().equals(Internal.class.getName()));
     }
 
     private static Stream<String> breaks(JApiClass type) {
