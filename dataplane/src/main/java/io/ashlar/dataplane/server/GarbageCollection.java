@@ -1,11 +1,9 @@
 package io.ashlar.dataplane.server;
 
+import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.time.Durations;
 import io.ashlar.dataplane.shard.HostedMirror;
-import io.ashlar.dataplane.shard.Placements;
-import io.ashlar.dataplane.shard.Shard;
-import io.ashlar.dataplane.store.log.LogStore;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
@@ -21,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,13 +42,21 @@ final class GarbageCollection {
      */
     private static final Duration PER_MIRROR = Duration.ofMillis(20);
 
+    /** The checks for rolled-back mirrors on this server. */
+    interface RollbackChecks {
+        /** Whether these devices have been checked. */
+        boolean covers(List<DeviceId> devices);
+
+        /** Checks all devices now, and returns once the tables have recorded the result. */
+        void repeat();
+    }
+
     private final Holder self;
     private final MetadataClient client;
-    private final List<Shard> shards;
-    private final Placements placements;
-    private final List<LogStore> devices;
+    private final MirrorInventory mirrors;
+    private final Supplier<List<DeviceId>> openDevices;
     private final OverrideCandidates candidates;
-    private final MirrorRollbackCheck rollbacks;
+    private final RollbackChecks rollbacks;
     private final Notices.Topic ended;
     private long snapshotsEnded = -1;
     private long mirrorsGone = -1;
@@ -59,28 +66,29 @@ final class GarbageCollection {
     /** The unlisted mirrors that are kept for now. Each run examines them again. */
     private List<UnlistedMirror> kept = List.of();
 
+    /** The mirrors that were already unlisted when this process first examined their device. */
+    private final Set<MirrorId> unlistedAtStart = new HashSet<>();
+
     GarbageCollection(
             Holder self,
             MetadataClient client,
-            List<Shard> shards,
-            Placements placements,
-            List<LogStore> devices,
+            MirrorInventory mirrors,
+            Supplier<List<DeviceId>> openDevices,
             OverrideCandidates candidates,
-            MirrorRollbackCheck rollbacks,
+            RollbackChecks rollbacks,
             Notices notices) {
-        this.rollbacks = rollbacks;
         this.self = self;
         this.client = client;
-        this.shards = shards;
-        this.placements = placements;
-        this.devices = devices;
+        this.mirrors = mirrors;
+        this.openDevices = openDevices;
+        this.rollbacks = rollbacks;
         this.candidates = candidates;
         this.ended = notices.topic(Notice::ended);
     }
 
     /** Whether the unlisted mirrors of every open device have been examined. Thread-safe. */
     boolean coversAllDevices() {
-        return devicesListed >= devices.size();
+        return devicesListed >= openDevices.get().size();
     }
 
     /**
@@ -88,11 +96,11 @@ final class GarbageCollection {
      * checked for a rollback, because a rolled-back mirror on one may need data on another.
      */
     void run() {
-        List<LogStore> stores = List.copyOf(devices);
-        if (!rollbacks.covers(stores)) {
+        List<DeviceId> devices = openDevices.get();
+        if (!rollbacks.covers(devices)) {
             return;
         }
-        int open = stores.size();
+        int open = devices.size();
         // The full listing also finds snapshots that were taken or copied during their deletion.
         if (System.nanoTime() - nextList >= 0 || open > devicesListed) {
             follow(new Query.ListMirrors(self.server()))
@@ -130,7 +138,7 @@ final class GarbageCollection {
     }
 
     private void free(Answer.MirrorsOn placed) {
-        Map<MirrorId, HostedMirror> hosted = HostedMirrors.read(shards);
+        Map<MirrorId, HostedMirror> hosted = mirrors.read();
         Set<MirrorId> listed = new HashSet<>(placed.mirrors());
         List<UnlistedMirror> unlisted =
                 placed.knownMirrors().any()
@@ -140,22 +148,50 @@ final class GarbageCollection {
                                 .map(GarbageCollection::unlisted)
                                 .toList()
                         : kept;
+        if (!coversAllDevices()) {
+            unlisted.forEach(mirror -> unlistedAtStart.add(mirror.mirror()));
+        }
+        List<HostedMirror> clones =
+                hosted.values().stream()
+                        .filter(mirror -> mirror.content() == MirrorContent.INHERITING)
+                        .toList();
+        // A machine that is restored with its memory continues here, after the last check.
+        if (!unlisted.isEmpty()
+                || new NeededParents(clones, hosted.values()).anyRemovedIn(placed)) {
+            rollbacks.repeat();
+        }
         Set<MirrorId> needed = needed(unlisted);
-        NeededParents parents = parents(hosted, needed);
+        List<MirrorId> unavailable = candidates.list();
+        NeededParents parents =
+                new NeededParents(
+                        clones.stream()
+                                .filter(clone ->
+                                        needed.contains(clone.id())
+                                                || unavailable.contains(clone.id()))
+                                .toList(),
+                        hosted.values());
+        // A mirror on a missing disk may inherit from anything that was removed before the start.
+        boolean parentsUnknown = !hosted.keySet().containsAll(unavailable);
         List<UnlistedMirror> undecided = new ArrayList<>();
         for (UnlistedMirror mirror : unlisted) {
             if (needed.contains(mirror.mirror())) {
                 if (!relist(mirror)) {
                     undecided.add(mirror);
                 }
-            } else if (parents.has(mirror.volume())) {
+            } else if (parents.has(mirror.volume())
+                    || (parentsUnknown && unlistedAtStart.contains(mirror.mirror()))) {
                 undecided.add(mirror);
             } else {
                 drop(mirror);
             }
         }
         kept = undecided;
-        freeSnapshots(placed, listed, parents);
+        if (placed.knownSnapshots().any() && !parentsUnknown) {
+            mirrors.keepSnapshots(listed, parents.addedTo(placed));
+        }
+        if (!placed.ended().isEmpty()) {
+            mirrors.dropSnapshots(parents.removedFrom(placed.ended()));
+        }
     }
 
     private static UnlistedMirror unlisted(HostedMirror mirror) {
@@ -174,21 +210,6 @@ final class GarbageCollection {
         return needed;
     }
 
-    /** Returns the parents of the mirrors that an operator may have to promote or export. */
-    private NeededParents parents(Map<MirrorId, HostedMirror> hosted, Set<MirrorId> needed) {
-        List<HostedMirror> clones =
-                hosted.values().stream()
-                        .filter(mirror -> mirror.content() == MirrorContent.INHERITING)
-                        .toList();
-        Set<MirrorId> wanted = new HashSet<>(needed);
-        if (!clones.isEmpty()) {
-            wanted.addAll(candidates.list());
-        }
-        return new NeededParents(
-                clones.stream().filter(clone -> wanted.contains(clone.id())).toList(),
-                hosted.values());
-    }
-
     /** Returns whether the tables list the mirror again. */
     private boolean relist(UnlistedMirror mirror) {
         boolean listed =
@@ -204,33 +225,7 @@ final class GarbageCollection {
 
     private void drop(UnlistedMirror mirror) {
         LOG.info("dropping mirror {}: it is not placed here any more", mirror.mirror());
-        Shard shard = placements.of(mirror.volume());
-        shard.execute(() -> {
-            shard.mirrors().drop(mirror.mirror());
-            placements.forget(mirror.mirror());
-        });
-    }
-
-    private void freeSnapshots(
-            Answer.MirrorsOn placed, Set<MirrorId> listed, NeededParents parents) {
-        Answer.MirrorsOn spared =
-                new Answer.MirrorsOn(
-                        placed.mirrors(),
-                        placed.knownMirrors(),
-                        parents.addedTo(placed.snapshots()),
-                        placed.knownSnapshots(),
-                        placed.snapshotsEnded(),
-                        placed.mirrorsGone(),
-                        parents.removedFrom(placed.ended()));
-        for (Shard shard : shards) {
-            shard.execute(() -> {
-                if (spared.knownSnapshots().any()) {
-                    shard.mirrors().keepSnapshots(listed, spared);
-                }
-                if (!spared.ended().isEmpty()) {
-                    shard.mirrors().dropSnapshots(spared.ended());
-                }
-            });
-        }
+        mirrors.drop(mirror);
+        unlistedAtStart.remove(mirror.mirror());
     }
 }

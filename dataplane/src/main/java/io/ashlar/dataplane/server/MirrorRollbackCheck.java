@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * restored from a snapshot that includes memory: the process does not restart, but its session
  * changes.
  */
-final class MirrorRollbackCheck {
+final class MirrorRollbackCheck implements GarbageCollection.RollbackChecks {
     static final Duration INTERVAL = Duration.ofSeconds(2);
 
     /** Extra delay between checks for each mirror, which bounds the load on the metadata leader. */
@@ -78,13 +78,16 @@ final class MirrorRollbackCheck {
         return Set.copyOf(everChecked);
     }
 
-    /**
-     * Returns whether these devices have been checked, or the metadata group's version allows no
-     * check. Thread-safe.
-     */
-    boolean covers(List<? extends DeviceStore> devices) {
-        return notices.unsupported()
-                || devices.stream().allMatch(device -> everChecked.contains(device.device()));
+    /** Also true if the metadata group's version allows no check. Thread-safe. */
+    @Override
+    public boolean covers(List<DeviceId> devices) {
+        return notices.unsupported() || everChecked.containsAll(devices);
+    }
+
+    /** Thread-safe. */
+    @Override
+    public void repeat() {
+        hosted.all().forEach(this::check);
     }
 
     void run() {

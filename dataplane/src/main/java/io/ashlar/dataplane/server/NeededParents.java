@@ -3,7 +3,9 @@ package io.ashlar.dataplane.server;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.shard.HostedMirror;
+import io.ashlar.metadata.api.Answer;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -45,12 +47,33 @@ final class NeededParents {
         return snapshots.containsKey(volume);
     }
 
-    /** Returns the given snapshots and the needed ones. */
-    Map<VolumeId, Set<SnapshotId>> addedTo(Map<VolumeId, Set<SnapshotId>> others) {
-        Map<VolumeId, Set<SnapshotId>> all = copy(others);
+    /** Whether a listing shows that the tables have removed a needed snapshot. */
+    boolean anyRemovedIn(Answer.MirrorsOn listing) {
+        return snapshots.entrySet().stream()
+                .filter(needed -> byVolume.containsKey(needed.getKey()))
+                .anyMatch(needed -> {
+                    Set<SnapshotId> ended = listing.ended().getOrDefault(needed.getKey(), Set.of());
+                    Set<SnapshotId> listed =
+                            listing.snapshots().getOrDefault(needed.getKey(), Set.of());
+                    return !Collections.disjoint(ended, needed.getValue())
+                            || (listing.knownSnapshots().any()
+                                    && !listed.containsAll(needed.getValue()));
+                });
+    }
+
+    /** Returns the listing with the needed snapshots added to it. */
+    Answer.MirrorsOn addedTo(Answer.MirrorsOn listing) {
+        Map<VolumeId, Set<SnapshotId>> all = copy(listing.snapshots());
         snapshots.forEach(
                 (volume, ids) -> all.computeIfAbsent(volume, _ -> new HashSet<>()).addAll(ids));
-        return all;
+        return new Answer.MirrorsOn(
+                listing.mirrors(),
+                listing.knownMirrors(),
+                all,
+                listing.knownSnapshots(),
+                listing.snapshotsEnded(),
+                listing.mirrorsGone(),
+                listing.ended());
     }
 
     /** Returns the given snapshots without the needed ones. */

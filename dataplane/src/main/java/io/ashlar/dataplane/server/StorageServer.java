@@ -243,8 +243,9 @@ public final class StorageServer implements AutoCloseable {
         }
         MirrorRollbackCheck rollbackCheck =
                 new MirrorRollbackCheck(rollbacks, placements, hosted, devices::directory, notices);
+        HostedMirrors mirrors = new HostedMirrors(shards, placements);
         OverrideCandidates candidates =
-                new OverrideCandidates(config.server(), client, () -> HostedMirrors.read(shards));
+                new OverrideCandidates(config.server(), client, mirrors::read);
         SpaceGrants space =
                 new SpaceGrants(
                         config.server(),
@@ -312,9 +313,8 @@ public final class StorageServer implements AutoCloseable {
                 new GarbageCollection(
                         self,
                         client,
-                        shards,
-                        placements,
-                        devices.stores(),
+                        mirrors,
+                        () -> devices.stores().stream().map(LogStore::device).toList(),
                         candidates,
                         rollbackCheck,
                         notices),
