@@ -625,6 +625,8 @@ final class ExtentCoordinator implements Writes.Listener {
                 state.stopJoining(added);
                 if (!state.member(added)) {
                     added.reset(state.now());
+                } else if (added.ready() && !added.suspect()) {
+                    sendRoster(added); // its only durable record that it was once complete
                 }
             }
         }

@@ -71,8 +71,8 @@ public sealed interface MirrorRequest {
     record Flush(long id, long through) implements MirrorRequest {}
 
     /**
-     * Tells the mirror that it belongs to the in-sync set after a takeover. The mirror clears its
-     * suspect flag, which marks a possible loss of unflushed data.
+     * Tells the mirror that it belongs to the in-sync set after a takeover or its resync. The
+     * mirror clears its suspect flag, which marks a possible loss of unflushed data.
      */
     record Member(Roster roster) implements MirrorRequest {}
 

@@ -44,7 +44,13 @@ final class JoiningTest {
         fixture.reply(A, new MirrorReply.Written(10, 1L << 40));
         var sync = only(fixture.taken(B), MirrorRequest.Flush.class);
         fixture.reply(B, new MirrorReply.Flushed(sync.id()));
-        only(fixture.taken(B), MirrorRequest.JoinReady.class);
+        var join = only(fixture.taken(B), MirrorRequest.JoinReady.class);
+        fixture.reply(B, new MirrorReply.Ready(join.id()));
+        fixture.pass(0);
+
+        // Without the roster, B would look like an unfinished first copy during its next resync.
+        var member = only(fixture.taken(B), MirrorRequest.Member.class);
+        assertEquals(List.of(A, B), member.roster().inSync());
     }
 
     private static PageImage hole() {
