@@ -153,7 +153,7 @@ final class RecoveryTest {
 
         accepted(new Command.OverrideWithZeros(override(NEW)));
 
-        assertEquals(List.of(NEW), row().overrides().getLast().abandoned(), "it is created anew");
+        assertEquals(List.of(NEW), row().overrides().getLast().abandoned(), "it is recreated");
         assertTrue(needed(), "the override is pending");
     }
 

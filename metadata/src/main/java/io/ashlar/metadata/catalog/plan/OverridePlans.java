@@ -67,7 +67,7 @@ final class OverridePlans {
         if (!row.current().contains(c.mirror())) {
             PromotionCheck check = new PromotionCheck(tables, leader, volume, row);
             if (check.examine(c.mirror(), acceptZeros) == MirrorContent.MISSING) {
-                abandoned.add(c.mirror()); // both kept and abandoned: it is created anew
+                abandoned.add(c.mirror()); // both kept and abandoned: it is recreated
             }
         }
         Lease lease = volume.lease();
