@@ -69,7 +69,7 @@ public final class Reader {
             case Query.ListOperations q -> OperationLists.answer(tables, group.clockMillis(), q);
             case Query.ListRewrites q -> RewriteRule.answer(tables, q, group.clockMillis());
             case Query.ListHolds q ->
-                    new Answer.Holds(HoldRule.list(tables, q.volume(), group.clockMillis()));
+                    new Answer.Holds(HoldRule.at(tables, group.clockMillis()).list(q.volume()));
             case Query.ListSchedules() -> new Answer.Schedules(tables.schedules().rows());
             case Query.ShowBalance q -> BalanceStatus.answer(tables, group.view(), q);
             case Query.ListJobs q -> JobLists.answer(tables, group.view(), q);

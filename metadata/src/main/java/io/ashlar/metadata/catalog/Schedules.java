@@ -73,6 +73,7 @@ public final class Schedules {
         List<ScheduleRow> schedules = tables.schedules().rows();
         List<Command> due = new ArrayList<>();
         Set<Long> inFlight = inFlight(tables, nanos, due);
+        HoldRule holds = HoldRule.withoutClock(tables);
         for (ScheduleRow schedule : schedules) {
             if (inFlight.contains(schedule.id())) {
                 continue; // a schedule has one run in flight at a time
@@ -81,7 +82,7 @@ public final class Schedules {
             if (!schedule.equals(settled.get(schedule.id()))) {
                 List<SnapshotRow> surplus = surplus(tables, schedule);
                 surplus.stream()
-                        .filter(row -> HoldRule.allows(tables, row, HoldRule.Deletion.RETENTION))
+                        .filter(row -> holds.allows(row, HoldRule.Deletion.RETENTION))
                         .forEach(row ->
                                 due.add(new Command.ExpireSnapshot(row.volume(), row.id(), "")));
                 if (surplus.isEmpty()) {
@@ -182,10 +183,11 @@ public final class Schedules {
                         DeviceMirror.first(device),
                         DeviceMirror.last(device),
                         (_, at) -> found.add(at.volume()));
+        HoldRule holds = HoldRule.withoutClock(tables);
         return found.stream()
                 .flatMap(volume -> Views.namedSnapshots(tables, volume).stream())
                 .filter(row -> row.schedule() != 0 && row.taken())
-                .filter(row -> HoldRule.allows(tables, row, HoldRule.Deletion.SPACE))
+                .filter(row -> holds.allows(row, HoldRule.Deletion.SPACE))
                 .min(
                         Comparator.comparingLong(SnapshotRow::atMillis)
                                 .thenComparing(SnapshotRow::id));

@@ -26,7 +26,10 @@ public final class Conflicts {
     public static Optional<Answer.Rejected> whenPlanned(
             TablesView tables, Event event, long nowMillis) {
         return rewritten(tables, event)
-                .or(() -> holds(tables, event, nowMillis).findFirst().map(HoldRule::refusal));
+                .or(() ->
+                        holds(tables, event, HoldRule.at(tables, nowMillis))
+                                .findFirst()
+                                .map(HoldRule::refusal));
     }
 
     /**
@@ -37,7 +40,7 @@ public final class Conflicts {
     public static Optional<Answer.Rejected> whenApplied(TablesView tables, Event event) {
         return rewritten(tables, event)
                 .or(() ->
-                        holds(tables, event, Long.MIN_VALUE / 2)
+                        holds(tables, event, HoldRule.withoutClock(tables))
                                 .filter(hold ->
                                         hold.kind() == Hold.Kind.REWRITE
                                                 || hold.kind() == Hold.Kind.PROCESS)
@@ -80,15 +83,14 @@ public final class Conflicts {
     }
 
     /** Returns the holds that prevent the event's deletions of snapshots. */
-    private static Stream<Hold> holds(TablesView tables, Event event, long nowMillis) {
+    private static Stream<Hold> holds(TablesView tables, Event event, HoldRule rule) {
         HoldRule.Deletion deletion =
                 event instanceof Event.SnapshotExpired e
                         ? e.device().isEmpty()
                                 ? HoldRule.Deletion.RETENTION
                                 : HoldRule.Deletion.SPACE
                         : HoldRule.Deletion.REQUESTED;
-        return deleted(tables, event)
-                .flatMap(row -> HoldRule.preventing(tables, row, deletion, nowMillis).stream());
+        return deleted(tables, event).flatMap(row -> rule.preventing(row, deletion).stream());
     }
 
     private static Stream<SnapshotRow> deleted(TablesView tables, Event event) {
@@ -114,7 +116,7 @@ public final class Conflicts {
             return RewriteRule.busy(tables, volume)
                     .map(reason -> new Answer.Rejected(ErrorCode.HELD, reason));
         }
-        return HoldRule.list(tables, Optional.of(volume), nowMillis).stream()
+        return HoldRule.at(tables, nowMillis).list(Optional.of(volume)).stream()
                 .filter(hold -> !keepSnapshots && hold.kind() == Hold.Kind.PROCESS && hold.active())
                 .findFirst()
                 .map(HoldRule::refusal);

@@ -13,6 +13,8 @@ import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The one place that knows which snapshots are still needed, and which deletions that prevents. A
@@ -33,19 +35,35 @@ public final class HoldRule {
         SPACE
     }
 
-    private HoldRule() {}
+    private final TablesView tables;
+    private final OptionalLong nowMillis;
+    private @Nullable List<HoldRow> placed;
 
-    /** Returns the holds that prevent this deletion of a snapshot. */
-    public static List<Hold> preventing(
-            TablesView tables, SnapshotRow snapshot, Deletion deletion, long nowMillis) {
-        return on(tables, snapshot, tables.holds().rows(), nowMillis).stream()
-                .filter(hold -> prevents(hold, deletion))
-                .toList();
+    private HoldRule(TablesView tables, OptionalLong nowMillis) {
+        this.tables = tables;
+        this.nowMillis = nowMillis;
     }
 
-    /** Whether no hold prevents this automatic deletion. That never depends on the time. */
-    public static boolean allows(TablesView tables, SnapshotRow snapshot, Deletion deletion) {
-        return preventing(tables, snapshot, deletion, 0).isEmpty();
+    /** Returns the holds at this time. The result is valid until the tables change. */
+    public static HoldRule at(TablesView tables, long nowMillis) {
+        return new HoldRule(tables, OptionalLong.of(nowMillis));
+    }
+
+    /**
+     * Like {@link #at}, but no process counts as running. That matters only to a requested
+     * deletion.
+     */
+    public static HoldRule withoutClock(TablesView tables) {
+        return new HoldRule(tables, OptionalLong.empty());
+    }
+
+    /** Returns the holds that prevent this deletion of a snapshot. */
+    public List<Hold> preventing(SnapshotRow snapshot, Deletion deletion) {
+        return on(snapshot).stream().filter(hold -> prevents(hold, deletion)).toList();
+    }
+
+    public boolean allows(SnapshotRow snapshot, Deletion deletion) {
+        return preventing(snapshot, deletion).isEmpty();
     }
 
     private static boolean prevents(Hold hold, Deletion deletion) {
@@ -60,19 +78,24 @@ public final class HoldRule {
     }
 
     /** Lists the holds on the snapshots of one volume, or of all. */
-    public static List<Hold> list(TablesView tables, Optional<VolumeId> volume, long nowMillis) {
-        List<HoldRow> placed = tables.holds().rows();
+    public List<Hold> list(Optional<VolumeId> volume) {
         return volume
                 .map(id -> Views.snapshots(tables, id))
                 .orElseGet(() -> tables.snapshots().rows())
                 .stream()
-                .flatMap(snapshot -> on(tables, snapshot, placed, nowMillis).stream())
+                .flatMap(snapshot -> on(snapshot).stream())
                 .limit(MAX_HOLDS)
                 .toList();
     }
 
-    private static List<Hold> on(
-            TablesView tables, SnapshotRow snapshot, List<HoldRow> placed, long nowMillis) {
+    private List<HoldRow> placed() {
+        if (placed == null) {
+            placed = tables.holds().rows();
+        }
+        return placed;
+    }
+
+    private List<Hold> on(SnapshotRow snapshot) {
         String name = Views.name(tables, snapshot.volume()) + "@" + snapshot.name();
         List<Hold> holds = new ArrayList<>();
         tables.rewrites()
@@ -85,8 +108,8 @@ public final class HoldRule {
                                         Hold.Kind.REWRITE,
                                         "",
                                         "the " + row.source().description(),
-                                        row.running(nowMillis))));
-        for (HoldRow row : placed) {
+                                        nowMillis.stream().anyMatch(row::running))));
+        for (HoldRow row : placed()) {
             if (row.snapshot().equals(snapshot.key())) {
                 holds.add(
                         new Hold(
@@ -94,7 +117,7 @@ public final class HoldRule {
                                 Hold.Kind.PROCESS,
                                 row.id().toString(),
                                 row.owner(),
-                                row.active(nowMillis)));
+                                nowMillis.stream().anyMatch(row::active)));
             }
         }
         if (!snapshot.deleted() && JobRule.owns(tables, snapshot)) {
