@@ -7,7 +7,6 @@ import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
@@ -106,24 +105,9 @@ public final class BackupRestore {
                 Optional.of(source.keyFile()).filter(file -> !file.isEmpty()).map(Path::of));
     }
 
-    /** Releases the hold of a rewrite that has ended or was replaced, if it was a restore. */
-    static void releaseHold(UUID id, RewriteSource source, Consumer<String> warnings) {
-        if (source.kind() != RewriteSource.Kind.RESTORE) {
-            return;
-        }
-        String volume = VolumeExports.parseSnapshotName(source.name()).volume();
-        try {
-            storeOf(source).use(_ -> {}, backups -> backups.release(volume, id));
-        } catch (StorageException e) {
-            warnings.accept(
-                    "backup '%s' may still be held (%s): run 'ashlar backup release %s'"
-                            .formatted(source.name(), e.getMessage(), id));
-        }
-    }
-
     /** Releases the hold that an attempt at this request has left. */
     void releaseHold(UUID request) {
-        releaseHold(request, content.source(), warnings);
+        RestoreHolds.release(request, content.source(), warnings);
     }
 
     /** Restores to a raw image file, which needs no cluster. */
@@ -218,19 +202,9 @@ public final class BackupRestore {
         return report(volume.name(), Optional.empty());
     }
 
-    /** Runs a rewrite under a hold, which stays for as long as the rewrite is recorded. */
     private RestoreReport holding(
             BackupHold hold, UUID id, String volume, Supplier<VolumeRewrite.Result> rewrite) {
-        VolumeRewrite.Result result;
-        try (hold) {
-            try (IfEnded _ = new IfEnded(() -> releaseUnlessRecorded(hold, id))) {
-                result = rewrite.get();
-            } catch (RuntimeException | OutOfMemoryError e) {
-                releaseUnlessRecorded(hold, id);
-                throw e;
-            }
-            hold.release();
-        }
+        VolumeRewrite.Result result = RestoreHolds.during(cluster, hold, id, rewrite);
         return report(volume, result.previous());
     }
 
@@ -242,21 +216,6 @@ public final class BackupRestore {
         BackupHold hold = backups.hold(backup, id, purpose + " (" + Heartbeats.owner() + ")");
         hold.warning().ifPresent(warnings);
         return hold;
-    }
-
-    /** If the metadata group does not answer, the hold stays. */
-    private void releaseUnlessRecorded(BackupHold hold, UUID id) {
-        try {
-            Query all = new Query.ListRewrites(Optional.empty(), Optional.empty());
-            if (cluster.ask(all, Answer.Rewrites.class).rows().stream()
-                    .noneMatch(row -> row.id().equals(id))) {
-                hold.release();
-            }
-        } catch (StorageException e) {
-            if (e.code() == ErrorCode.WRONG_VERSION) {
-                hold.release();
-            }
-        }
     }
 
     private void checkFit(VolumeRow existing, boolean encrypted, int blockBytes) {

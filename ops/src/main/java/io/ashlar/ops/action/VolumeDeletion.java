@@ -1,11 +1,17 @@
 package io.ashlar.ops.action;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.DeleteVolume;
 import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.VolumeRow;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /**
  * Deletes a volume, retrying for a few seconds while it is in use. The retries let a script delete
@@ -36,12 +42,29 @@ public final class VolumeDeletion {
     }
 
     /**
-     * Deletes the volume.
+     * Deletes the volume. That ends its restore, if it has one, and releases the hold on the
+     * backup.
      *
      * @throws StorageException {@code IN_USE} if clients stay attached
      */
-    public Answer.Done run(DeleteVolume command) {
-        return Heartbeats.outwait(() -> Answers.expect(submit(command), Answer.Done.class));
+    public Answer.Done run(DeleteVolume command, Consumer<String> warnings) {
+        Optional<RewriteRow> restore = restoreOf(command.name());
+        Answer.Done done =
+                Heartbeats.outwait(() -> Answers.expect(submit(command), Answer.Done.class));
+        restore.ifPresent(row -> RestoreHolds.release(row.id(), row.source(), warnings));
+        return done;
+    }
+
+    private Optional<RewriteRow> restoreOf(String name) {
+        MetadataRequests requests = MetadataRequests.over(metadata);
+        List<RewriteRow> restores = RestoreHolds.recorded(requests);
+        Optional<VolumeId> volume =
+                restores.isEmpty()
+                        ? Optional.empty()
+                        : requests.findVolume(name).map(VolumeRow::id);
+        return restores.stream()
+                .filter(row -> volume.equals(Optional.of(row.volume())))
+                .findFirst();
     }
 
     /** Retries while the volume is in use, and returns the last answer. */

@@ -244,7 +244,7 @@ public final class VolumeRewrite {
                 RewriteAttempt.start(cluster, view.volume(), wanted, force, warnings)) {
             recorded = attempt.recorded();
             earlier.filter(row -> !row.id().equals(request.id()))
-                    .ifPresent(row -> BackupRestore.releaseHold(row.id(), row.source(), warnings));
+                    .ifPresent(row -> RestoreHolds.release(row.id(), row.source(), warnings));
             earlier.filter(row -> !row.previous().equals(attempt.row().previous()))
                     .ifPresent(this::deletePreviousOrWarn);
             result = write(attempt, content, undo);
@@ -399,7 +399,7 @@ public final class VolumeRewrite {
                 cluster.submit(
                         new Command.DeleteVolume(name, true, false, false, Optional.of(id)),
                         Answer.Done.class);
-                BackupRestore.releaseHold(row.id(), row.source(), warnings);
+                RestoreHolds.release(row.id(), row.source(), warnings);
                 return new UndoReport(name, true, 0, List.of());
             }
             try {
@@ -408,7 +408,7 @@ public final class VolumeRewrite {
             } catch (RuntimeException | OutOfMemoryError e) {
                 throw interrupted(attempt, e, Optional.empty());
             }
-            BackupRestore.releaseHold(row.id(), row.source(), warnings);
+            RestoreHolds.release(row.id(), row.source(), warnings);
             if (!options.keepsSnapshot() && skipped.ranges().isEmpty()) {
                 deletePreviousOrWarn(row);
             }
@@ -464,7 +464,7 @@ public final class VolumeRewrite {
             attempt.end(End.ABANDONED);
         }
         endPartialRestore(view.volume(), UUID.randomUUID()); // no request has restored it
-        BackupRestore.releaseHold(row.id(), row.source(), warnings);
+        RestoreHolds.release(row.id(), row.source(), warnings);
         awaitAttachable();
     }
 

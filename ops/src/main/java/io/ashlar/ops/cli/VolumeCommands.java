@@ -634,7 +634,9 @@ final class VolumeCommands {
                             + (keepSnapshots ? "', except its snapshots?" : "' and all its data?"));
         }
         DeleteVolume command = new DeleteVolume(name, force, snapshots, keepSnapshots);
-        session.withClient(metadata -> new VolumeDeletion(metadata).run(command));
+        Warnings warnings = new Warnings(session, progress);
+        session.withClient(metadata -> new VolumeDeletion(metadata).run(command, warnings));
+        warnings.succeeded();
         session.print(new DoneReport("deleted", name));
     }
 }

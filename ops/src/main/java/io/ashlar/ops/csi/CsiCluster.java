@@ -24,6 +24,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Implements the CSI driver's {@link Cluster} with a metadata client and the shared operations in
@@ -31,6 +33,7 @@ import java.util.function.Supplier;
  */
 @Internal
 public final class CsiCluster implements Cluster {
+    private static final Logger LOG = LoggerFactory.getLogger(CsiCluster.class);
 
     /** About as long as the timeout of the Kubernetes sidecar that makes the call. */
     static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(20);
@@ -86,7 +89,8 @@ public final class CsiCluster implements Cluster {
                                 volume,
                                 /* force= */ false,
                                 /* snapshots= */ false,
-                                /* keepSnapshots= */ true));
+                                /* keepSnapshots= */ true),
+                        LOG::warn);
     }
 
     @Override

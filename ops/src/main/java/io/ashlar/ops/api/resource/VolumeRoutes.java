@@ -40,9 +40,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The routes that list, create, change and delete volumes. */
 final class VolumeRoutes {
+    private static final Logger LOG = LoggerFactory.getLogger(VolumeRoutes.class);
 
     private static final Parameter PREFIX =
             Parameter.text("prefix", "Lists only names that start with this.");
@@ -258,7 +261,8 @@ final class VolumeRoutes {
                                 call.volume(),
                                 call.flag(FORCE),
                                 call.flag(SNAPSHOTS),
-                                call.flag(KEEP_SNAPSHOTS)));
+                                call.flag(KEEP_SNAPSHOTS)),
+                        LOG::warn);
     }
 
     private static Placement placement(Call call) {

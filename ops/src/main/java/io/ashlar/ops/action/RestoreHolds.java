@@ -1,0 +1,76 @@
+package io.ashlar.ops.action;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.RewriteSource;
+import io.ashlar.ops.backup.BackupHold;
+import io.ashlar.ops.tool.IfEnded;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Decides how long a restore holds its backup: for as long as its rewrite is recorded. */
+final class RestoreHolds {
+    private RestoreHolds() {}
+
+    /** Runs a rewrite, and releases the hold afterwards unless the rewrite stays recorded. */
+    static <R> R during(ClusterAccess cluster, BackupHold hold, UUID id, Supplier<R> rewrite) {
+        try (hold) {
+            R result;
+            try (IfEnded _ = new IfEnded(() -> releaseUnlessRecorded(cluster, hold, id))) {
+                result = rewrite.get();
+            } catch (RuntimeException | OutOfMemoryError e) {
+                releaseUnlessRecorded(cluster, hold, id);
+                throw e;
+            }
+            hold.release();
+            return result;
+        }
+    }
+
+    /** If the metadata group does not answer, the hold stays. */
+    private static void releaseUnlessRecorded(ClusterAccess cluster, BackupHold hold, UUID id) {
+        try {
+            if (recorded(cluster).stream().noneMatch(row -> row.id().equals(id))) {
+                hold.release();
+            }
+        } catch (StorageException _) {
+            // 'ashlar backup release' releases it.
+        }
+    }
+
+    /** Returns the restores that have not ended. An earlier metadata leader records none. */
+    static List<RewriteRow> recorded(MetadataRequests metadata) {
+        try {
+            Query all = new Query.ListRewrites(Optional.empty(), Optional.empty());
+            return metadata.ask(all, Answer.Rewrites.class).rows().stream()
+                    .filter(row -> row.source().kind() == RewriteSource.Kind.RESTORE)
+                    .toList();
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.WRONG_VERSION) {
+                throw e;
+            }
+            return List.of();
+        }
+    }
+
+    /** Releases the hold of a rewrite that has ended or was replaced, if it was a restore. */
+    static void release(UUID id, RewriteSource source, Consumer<String> warnings) {
+        if (source.kind() != RewriteSource.Kind.RESTORE) {
+            return;
+        }
+        String volume = VolumeExports.parseSnapshotName(source.name()).volume();
+        try {
+            BackupRestore.storeOf(source).use(_ -> {}, backups -> backups.release(volume, id));
+        } catch (StorageException e) {
+            warnings.accept(
+                    "backup '%s' may still be held (%s): run 'ashlar backup release %s'"
+                            .formatted(source.name(), e.getMessage(), id));
+        }
+    }
+}
