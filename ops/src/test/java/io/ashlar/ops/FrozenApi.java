@@ -1,7 +1,6 @@
 package io.ashlar.ops;
 
 import io.ashlar.common.api.Internal;
-
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;

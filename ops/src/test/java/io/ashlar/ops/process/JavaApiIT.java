@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.ashlar.common.api.Internal;
-
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
@@ -15,13 +14,6 @@ import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiHasAccessModifier;
 import japicmp.model.JApiHasAnnotations;
 import japicmp.model.JApiParameter;
-
-import javassist.CtClass;
-import javassist.Modifier;
-
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,6 +23,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javassist.CtClass;
+import javassist.Modifier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /**
  * A program that was compiled against a release still compiles and links: japicmp compares the
