@@ -4,6 +4,7 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.codec.Ask;
+import io.ashlar.metadata.codec.PeerVersionCodec;
 import io.ashlar.metadata.codec.QueryCodec;
 import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.codec.ReplyCodec;
@@ -12,12 +13,15 @@ import io.ashlar.metadata.raft.leader.PeerReconnect;
 import io.ashlar.metadata.raft.protocol.ClientSettings;
 import io.ashlar.metadata.raft.protocol.Group;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -121,9 +125,7 @@ final class GroupAdminClient {
             return new GroupInfo.Unavailable(PeerState.Role.UNREACHABLE, "not reached");
         }
         RaftPeerId id = Group.peerId(address);
-        RaftProperties longTimeout = ClientSettings.properties();
-        RaftClientConfigKeys.Rpc.setRequestTimeout(longTimeout, REQUEST_TIMEOUT);
-        try (RaftClient client = client(id, Group.of(List.of(address)), longTimeout)) {
+        try (RaftClient client = client(id, Group.of(List.of(address)), longTimeout())) {
             GroupManagementApi peer = client.getGroupManagementApi(id);
             if (!peer.list().getGroupIds().contains(Group.ID)) {
                 return new GroupInfo.Empty(false);
@@ -179,27 +181,73 @@ final class GroupAdminClient {
      * release does not know this query and replies that it is not the leader, which means level 1.
      */
     OptionalInt featureLevel(HostPort address) {
+        return askAbilities(address, ClientSettings.properties()).stream()
+                .mapToInt(reply ->
+                        reply.isSuccess()
+                                        && ReplyCodec.fromBytes(content(reply))
+                                                instanceof
+                                                Reply.Answered(Answer.Abilities(int events))
+                                ? events
+                                : 1)
+                .findFirst();
+    }
+
+    /**
+     * Queries the peers concurrently for their software versions, for up to 4 s. A peer that does
+     * not answer is left out, and one that answers without a version has the empty string.
+     */
+    Map<HostPort, String> versions(Collection<HostPort> peers) {
+        Map<HostPort, String> versions = new ConcurrentHashMap<>();
+        CompletableFuture<?>[] queries =
+                peers.stream()
+                        .map(peer ->
+                                CompletableFuture.runAsync(
+                                        () ->
+                                                version(peer)
+                                                        .ifPresent(version ->
+                                                                versions.put(peer, version)),
+                                        Thread.ofPlatform().daemon().name("version-" + peer)
+                                                ::start))
+                        .toArray(CompletableFuture<?>[]::new);
+        var _ =
+                CompletableFuture.allOf(queries)
+                        .handle((_, failure) -> failure == null)
+                        .completeOnTimeout(false, POLL_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                        .join();
+        return Map.copyOf(versions);
+    }
+
+    private Optional<String> version(HostPort address) {
+        return askAbilities(address, longTimeout())
+                .filter(RaftClientReply::isSuccess)
+                .map(reply -> PeerVersionCodec.fromBytes(content(reply)));
+    }
+
+    private Optional<RaftClientReply> askAbilities(HostPort address, RaftProperties properties) {
         if (!PeerReconnect.listens(address)) {
-            return OptionalInt.empty();
+            return Optional.empty();
         }
         RaftPeerId id = Group.peerId(address);
-        try (RaftClient client =
-                client(id, Group.of(List.of(address)), ClientSettings.properties())) {
+        try (RaftClient client = client(id, Group.of(List.of(address)), properties)) {
             Message request =
                     Message.valueOf(
                             UnsafeByteOperations.unsafeWrap(
                                     QueryCodec.toBytes(new Ask.Abilities())));
-            RaftClientReply reply = client.io().sendStaleRead(request, 0, id);
-            return reply.isSuccess()
-                            && ReplyCodec.fromBytes(
-                                            reply.getMessage().getContent().asReadOnlyByteBuffer())
-                                    instanceof Reply.Answered(Answer.Abilities(int events))
-                    ? OptionalInt.of(events)
-                    : OptionalInt.of(1);
+            return Optional.of(client.io().sendStaleRead(request, 0, id));
         } catch (IOException | StatusRuntimeException e) {
             LOG.debug("{} did not report its feature level", address, e);
-            return OptionalInt.empty();
+            return Optional.empty();
         }
+    }
+
+    private static ByteBuffer content(RaftClientReply reply) {
+        return reply.getMessage().getContent().asReadOnlyByteBuffer();
+    }
+
+    private static RaftProperties longTimeout() {
+        RaftProperties properties = ClientSettings.properties();
+        RaftClientConfigKeys.Rpc.setRequestTimeout(properties, REQUEST_TIMEOUT);
+        return properties;
     }
 
     /** Returns the leader's view of the group, if a leader has answered. */

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.raft;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.TlsFiles;
 import java.util.EnumSet;
@@ -36,6 +37,15 @@ public final class MetadataGroup {
     /** Starts querying every peer for its state. */
     public PeerSurvey survey() {
         return admin.survey(known);
+    }
+
+    /**
+     * Returns the software version of each of these peers that answers within 4 s. It is the empty
+     * string for a peer of a release that reports none.
+     */
+    @Internal
+    public Map<HostPort, String> versions(List<HostPort> peers) {
+        return admin.versions(peers);
     }
 
     /**

@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
+import io.ashlar.common.config.Version;
 import io.ashlar.metadata.raft.client.TlsDiagnosis;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -60,6 +62,9 @@ class MetadataGroupTest {
                             PeerState.Role.FOLLOWER,
                             PeerState.Role.FOLLOWER),
                     roles(asked));
+            TestGroup.await(() ->
+                    List.copyOf(asked.versions(group.addresses()).values())
+                            .equals(Collections.nCopies(3, Version.CURRENT)));
         }
     }
 

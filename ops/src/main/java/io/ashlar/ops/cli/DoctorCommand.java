@@ -5,6 +5,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query.ListServers;
+import io.ashlar.metadata.api.Query.ShowStatus;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.metadata.raft.PeerSurvey;
 import io.ashlar.ops.action.Answers;
@@ -12,7 +13,9 @@ import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.doctor.CertificateCheck;
 import io.ashlar.ops.doctor.ClusterCheck;
 import io.ashlar.ops.doctor.MachineCheck;
+import io.ashlar.ops.report.ClusterVersions;
 import io.ashlar.ops.report.DoctorReport;
+import io.ashlar.ops.report.VersionedDoctorReport;
 import io.ashlar.ops.report.Warning;
 import java.io.IOException;
 import java.net.Socket;
@@ -55,21 +58,31 @@ final class DoctorCommand implements Callable<Integer> {
         }
         checked.add("metadata peers");
         PeerSurvey survey = session.survey();
+        ClusterVersions versions = new ClusterVersions(List.of());
         try {
-            Answer.Servers servers =
+            record State(Answer.Status status, Answer.Servers servers) {}
+            State state =
                     session.withClient(
                             survey,
                             metadata ->
-                                    Answers.expect(
-                                            metadata.ask(new ListServers(true)),
-                                            Answer.Servers.class));
-            checked.add("servers' disks, ports and versions");
-            problems.addAll(ClusterCheck.of(servers, DoctorCommand::listens));
+                                    new State(
+                                            Answers.expect(
+                                                    metadata.ask(new ShowStatus(/* brief= */ true)),
+                                                    Answer.Status.class),
+                                            Answers.expect(
+                                                    metadata.ask(new ListServers(true)),
+                                                    Answer.Servers.class)));
             var _ =
                     survey.over()
                             .completeOnTimeout(false, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                             .join();
-            survey.peers().stream()
+            List<PeerState> peers = survey.peers();
+            versions =
+                    ClusterVersions.of(
+                            PeerVersions.ask(session, peers, state.status()), state.servers());
+            checked.add("servers' disks, ports and versions");
+            problems.addAll(ClusterCheck.of(state.servers(), versions, DoctorCommand::listens));
+            peers.stream()
                     .filter(peer -> !peer.isReachable() && peer.role() != PeerState.Role.BUSY)
                     .forEach(peer -> problems.add(unreachable(peer)));
         } catch (StorageException e) {
@@ -78,7 +91,7 @@ final class DoctorCommand implements Callable<Integer> {
             }
             problems.add(new Warning("metadata", "group", String.valueOf(e.getMessage())));
         }
-        session.print(new DoctorReport(checked, problems));
+        session.print(new VersionedDoctorReport(new DoctorReport(checked, problems), versions));
         return problems.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 

@@ -1,14 +1,17 @@
 package io.ashlar.ops.cli;
 
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query.ListServers;
 import io.ashlar.metadata.api.Query.ShowStatus;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.metadata.raft.PeerSurvey;
 import io.ashlar.ops.action.Answers;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.explain.BalanceSummary;
+import io.ashlar.ops.report.ClusterVersions;
 import io.ashlar.ops.report.PeerReport;
 import io.ashlar.ops.report.StatusReport;
+import io.ashlar.ops.report.VersionedStatusReport;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -33,7 +36,8 @@ final class StatusCommand implements Runnable {
     @Override
     public void run() {
         PeerSurvey survey = session.survey();
-        record State(Answer.Status status, Optional<Answer.Balance> balance) {}
+        record State(
+                Answer.Status status, Answer.Servers servers, Optional<Answer.Balance> balance) {}
         State state =
                 session.withClient(
                         survey,
@@ -42,6 +46,9 @@ final class StatusCommand implements Runnable {
                                         Answers.expect(
                                                 metadata.ask(new ShowStatus()),
                                                 Answer.Status.class),
+                                        Answers.expect(
+                                                metadata.ask(new ListServers(true)),
+                                                Answer.Servers.class),
                                         BalanceSummary.ask(metadata)));
         Answer.Status status = state.status();
         var _ =
@@ -49,23 +56,19 @@ final class StatusCommand implements Runnable {
                         .completeOnTimeout(false, PEER_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                         .join();
         List<PeerState> peers = survey.peers();
+        StatusReport report =
+                StatusReport.of(status, peers.stream().map(peer -> report(peer, status)).toList())
+                        .with(state.balance());
         session.print(
-                StatusReport.of(
-                                status,
-                                peers.stream().map(peer -> report(peer, status.peers())).toList())
-                        .with(state.balance()));
+                new VersionedStatusReport(
+                        report,
+                        ClusterVersions.of(
+                                PeerVersions.ask(session, peers, status), state.servers())));
     }
 
-    /**
-     * Reports a peer under its name from {@code names}, which have the form {@code id@host:port}.
-     */
-    private static PeerReport report(PeerState peer, List<String> names) {
-        String address = peer.address().toString();
+    private static PeerReport report(PeerState peer, Answer.Status status) {
         return new PeerReport(
-                names.stream()
-                        .filter(name -> name.endsWith("@" + address))
-                        .findFirst()
-                        .orElse(address),
+                PeerVersions.name(peer, status),
                 peer.isReachable(),
                 peer.role().name().toLowerCase(Locale.ROOT),
                 peer.isCaughtUp(),

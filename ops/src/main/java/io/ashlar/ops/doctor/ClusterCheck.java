@@ -1,5 +1,6 @@
 package io.ashlar.ops.doctor;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.metadata.api.Answer;
@@ -8,12 +9,11 @@ import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
+import io.ashlar.ops.report.ClusterVersions;
 import io.ashlar.ops.report.Warning;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.Map;
 import java.util.function.Predicate;
 
 /** Checks the devices, versions and ports of the cluster's servers from this machine. */
@@ -35,12 +35,19 @@ public final class ClusterCheck {
      * @param listens tests whether an address accepts connections; may block
      */
     public static List<Warning> of(Answer.Servers cluster, Predicate<HostPort> listens) {
+        return of(cluster, ClusterVersions.of(Map.of(), cluster), listens);
+    }
+
+    /** Checks all servers, and compares their versions with those of the metadata peers. */
+    @Internal
+    public static List<Warning> of(
+            Answer.Servers cluster, ClusterVersions versions, Predicate<HostPort> listens) {
         ClusterCheck check = new ClusterCheck(cluster);
         cluster.devices().forEach(check::device);
         cluster.servers().forEach(server -> check.ports(server, listens));
         cluster.problems()
                 .forEach(p -> check.found.add(new Warning(p.kind(), p.subject(), p.message())));
-        check.versions();
+        versions.warning().ifPresent(check.found::add);
         return List.copyOf(check.found);
     }
 
@@ -94,22 +101,6 @@ public final class ClusterCheck {
                                 "server %s is alive, but %s is unreachable from this machine: check its address and the firewall"
                                         .formatted(server.id(), address)));
             }
-        }
-    }
-
-    private void versions() {
-        TreeMap<String, Set<String>> versions = new TreeMap<>();
-        cluster.reports()
-                .forEach((server, report) ->
-                        versions.computeIfAbsent(report.version(), _ -> new TreeSet<>())
-                                .add(server.name()));
-        if (versions.size() > 1) {
-            found.add(
-                    new Warning(
-                            "version",
-                            "servers",
-                            "servers run several versions (%s): finish the upgrade"
-                                    .formatted(versions)));
         }
     }
 }

@@ -123,6 +123,11 @@ public record StatusReport(
 
     @Override
     public String text() {
+        return summary() + Warning.text(problems);
+    }
+
+    /** Returns the text without the warnings. */
+    String summary() {
         return """
         cluster   %s
         metadata  %s (leader %s, applied index %d)%s
@@ -151,8 +156,7 @@ public record StatusReport(
                                 ? "without a cluster limit"
                                 : "at most " + new ByteSize(copyBytesPerSecond) + "/s in total",
                         balancer.filter(summary -> !summary.idle())
-                                        .map(summary -> "\nbalancer  " + summary.text())
-                                        .orElse("")
-                                + Warning.text(problems));
+                                .map(summary -> "\nbalancer  " + summary.text())
+                                .orElse(""));
     }
 }

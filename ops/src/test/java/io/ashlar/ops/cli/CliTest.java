@@ -25,6 +25,7 @@ import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.cli.session.Session;
@@ -161,6 +162,31 @@ class CliTest {
 
         assertEquals(3, status.get("serversAlive").asInt());
         assertEquals("catalog", status.get("leader").asText());
+    }
+
+    @Test
+    void statusAndDoctorShowAnUnfinishedUpgrade() throws Exception {
+        for (int i = 1; i <= 3; i++) {
+            ServerReport report =
+                    new ServerReport(i == 3 ? "0.1.0" : "0.2.0", List.of(), List.of());
+            catalog.ask(new Query.Heartbeat(new ServerId("server-" + i), i, report));
+        }
+        String versions = "0.1.0 on server server-3; 0.2.0 on servers server-1, server-2";
+
+        assertEquals(0, run("status"), () -> err);
+        assertTrue(out.contains("\nversion   upgrade unfinished: " + versions), out);
+        JsonNode status = json("status", "-o", "json");
+        assertTrue(status.get("upgradeUnfinished").asBoolean());
+        assertEquals(
+                "{\"version\":\"0.1.0\",\"metadataPeers\":[],\"servers\":[\"server-3\"]}",
+                status.at("/versions/0").toString());
+        // Scripts wait for an empty list between the steps of an upgrade.
+        assertEquals(0, status.get("problems").size());
+
+        assertEquals(1, run("doctor", "-o", "json"));
+        JsonNode doctor = new ObjectMapper().readTree(out);
+        assertEquals(status.get("versions"), doctor.get("versions"));
+        assertTrue(doctor.get("problems").toString().contains(versions), out);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.raft.machine;
 
+import io.ashlar.common.config.Version;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -13,6 +14,7 @@ import io.ashlar.metadata.catalog.Planner;
 import io.ashlar.metadata.catalog.Reader;
 import io.ashlar.metadata.codec.Ask;
 import io.ashlar.metadata.codec.BatchCodec;
+import io.ashlar.metadata.codec.PeerVersionCodec;
 import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.codec.ReplyCodec;
 import io.ashlar.metadata.event.Event;
@@ -325,7 +327,12 @@ public final class CatalogStateMachine extends BaseStateMachine {
                 return lists.submit(() ->
                         message(leadership.leads() ? replyOrFailure(ask) : new Reply.Elsewhere()));
             }
-            reply = leads || ask instanceof Ask.Abilities ? reply(ask) : new Reply.Elsewhere();
+            if (ask instanceof Ask.Abilities) {
+                byte[] own = PeerVersionCodec.toBytes(Event.LEVEL, Version.CURRENT);
+                return CompletableFuture.completedFuture(
+                        Message.valueOf(UnsafeByteOperations.unsafeWrap(own)));
+            }
+            reply = leads ? reply(ask) : new Reply.Elsewhere();
         } catch (StorageException e) {
             reply = new Reply.Answered(new Answer.Rejected(e.code(), message(e)));
         }

@@ -4,6 +4,7 @@ import static io.ashlar.ops.api.route.Access.READ;
 import static io.ashlar.ops.api.route.Access.READ_CLUSTER;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.ashlar.common.config.Version;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
@@ -34,7 +35,9 @@ final class ClusterRoutes {
                     long available,
             @JsonPropertyDescription(
                             "The size of the largest volume with three mirrors that can be created.")
-                    long largestVolume) {}
+                    long largestVolume,
+            @JsonPropertyDescription("The version of Ashlar that serves this API.")
+                    String version) {}
 
     record Health(
             @JsonPropertyDescription("Whether there are no problems.") boolean healthy,
@@ -92,7 +95,8 @@ final class ClusterRoutes {
                         .mapToLong(DeviceRow::capacityBytes)
                         .sum(),
                 free.availableBytes(),
-                free.largestBytes());
+                free.largestBytes(),
+                Version.CURRENT);
     }
 
     private static Health health(Call call) {
