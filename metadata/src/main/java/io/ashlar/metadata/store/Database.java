@@ -2,6 +2,7 @@ package io.ashlar.metadata.store;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.table.TableSpec;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,8 +67,8 @@ final class Database implements AutoCloseable {
                         .setKeepLogFileNum(1);
         List<ColumnFamilyDescriptor> families = new ArrayList<>();
         families.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, column));
-        for (Column<?, ?> c : Column.ALL) {
-            families.add(new ColumnFamilyDescriptor(Keys.text(c.name()), column));
+        for (TableSpec<?, ?> table : Column.FAMILIES) {
+            families.add(new ColumnFamilyDescriptor(Keys.text(table.name()), column));
         }
         this.db = RocksDB.open(options, directory.toString(), families, columns);
     }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.UUID;
 
 /** Encodes keys in big-endian order, so that they sort in the same order as their values. */
 final class Keys {
@@ -47,17 +46,5 @@ final class Keys {
 
     static String text(byte[] bytes) {
         return new String(bytes, UTF_8);
-    }
-
-    static byte[] uuid(UUID value) {
-        return ByteBuffer.allocate(2 * Long.BYTES)
-                .putLong(value.getMostSignificantBits())
-                .putLong(value.getLeastSignificantBits())
-                .array();
-    }
-
-    static UUID uuid(byte[] bytes) {
-        ByteBuffer buffer = ByteBuffer.wrap(bytes);
-        return new UUID(buffer.getLong(), buffer.getLong());
     }
 }

@@ -6,6 +6,8 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.table.Schema;
+import io.ashlar.metadata.table.StorageFormat;
 import io.ashlar.metadata.table.Tables;
 import io.ashlar.metadata.table.TablesView;
 import java.nio.ByteBuffer;
@@ -21,30 +23,8 @@ import org.rocksdb.RocksDBException;
  */
 public final class Store implements AutoCloseable {
 
-    /** The original format, which every version reads. */
-    static final int FIRST_FORMAT = 1;
-
-    /**
-     * The format of tables that have ever held snapshots, or other rows that the first version
-     * would lose. The first version must refuse to open such tables, because it could, for example,
-     * delete a volume and leave its snapshots behind.
-     */
-    static final int SECOND_FORMAT = 2;
-
-    /** The format of tables with device classes, draining devices or rules for mirrors. */
-    static final int THIRD_FORMAT = 3;
-
-    /**
-     * The format of tables with NVMe ports, publications to NVMe hosts, 4096-byte blocks, API
-     * tokens, labels or former names.
-     */
-    static final int FOURTH_FORMAT = 4;
-
-    /**
-     * The format of tables that have ever held a rewrite or a hold, which earlier versions would
-     * not honour.
-     */
-    static final int FORMAT = 5;
+    static final int FIRST_FORMAT = StorageFormat.ORIGINAL.number();
+    static final int FORMAT = StorageFormat.latest().number();
 
     static final byte[] FORMAT_KEY = Keys.text("format");
     private static final byte[] APPLIED_KEY = Keys.text("applied");
@@ -131,8 +111,8 @@ public final class Store implements AutoCloseable {
             view =
                     new StoredTables(
                             bytes,
-                            servers.over(new StoredTable<>(Column.SERVERS, bytes)),
-                            devices.over(new StoredTable<>(Column.DEVICES, bytes)));
+                            servers.over(new StoredTable<>(Schema.SERVERS, bytes)),
+                            devices.over(new StoredTable<>(Schema.DEVICES, bytes)));
         }
         try (bytes) {
             return reading.apply(view);
@@ -156,7 +136,8 @@ public final class Store implements AutoCloseable {
     }
 
     private void write(BatchBytes bytes) {
-        if (bytes.changes(Column.SERVERS.number()) || bytes.changes(Column.DEVICES.number())) {
+        if (bytes.changes(Column.number(Schema.SERVERS))
+                || bytes.changes(Column.number(Schema.DEVICES))) {
             synchronized (this) {
                 servers = new CachedTable<>();
                 devices = new CachedTable<>();

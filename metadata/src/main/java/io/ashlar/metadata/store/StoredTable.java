@@ -1,6 +1,7 @@
 package io.ashlar.metadata.store;
 
 import io.ashlar.metadata.table.Table;
+import io.ashlar.metadata.table.TableSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,9 +14,13 @@ import java.util.function.BiConsumer;
  */
 record StoredTable<K, V>(Column<K, V> column, Bytes bytes) implements Table<K, V> {
 
+    StoredTable(TableSpec<K, V> spec, Bytes bytes) {
+        this(new Column<>(spec), bytes);
+    }
+
     @Override
     public Optional<V> get(K key) {
-        return bytes.get(column.number(), column.stored(key)).map(column.row());
+        return bytes.get(column.number(), column.keyBytes(key)).map(column::row);
     }
 
     @Override
@@ -25,7 +30,7 @@ record StoredTable<K, V>(Column<K, V> column, Bytes bytes) implements Table<K, V
 
     @Override
     public void scan(K first, K last, BiConsumer<? super K, ? super V> visitor) {
-        scan(column.stored(first), Optional.of(Keys.after(column.stored(last))), visitor);
+        scan(column.keyBytes(first), Optional.of(Keys.after(column.keyBytes(last))), visitor);
     }
 
     private void scan(
@@ -35,7 +40,7 @@ record StoredTable<K, V>(Column<K, V> column, Bytes bytes) implements Table<K, V
                 from,
                 until,
                 (key, row) -> {
-                    visitor.accept(column.read(key), column.row().apply(row));
+                    visitor.accept(column.key(key), column.row(row));
                     return true;
                 });
     }
@@ -46,10 +51,10 @@ record StoredTable<K, V>(Column<K, V> column, Bytes bytes) implements Table<K, V
         if (most > 0) {
             bytes.scan(
                     column.number(),
-                    column.stored(first),
-                    Optional.of(Keys.after(column.stored(last))),
+                    column.keyBytes(first),
+                    Optional.of(Keys.after(column.keyBytes(last))),
                     (key, row) -> {
-                        page.add(Map.entry(column.read(key), column.row().apply(row)));
+                        page.add(Map.entry(column.key(key), column.row(row)));
                         return page.size() < most;
                     });
         }
@@ -58,7 +63,7 @@ record StoredTable<K, V>(Column<K, V> column, Bytes bytes) implements Table<K, V
 
     @Override
     public void put(K key, V row) {
-        long format = column.format().applyAsLong(row);
+        long format = column.format(row);
         if (format > Store.FIRST_FORMAT
                 && format
                         > bytes.get(Database.DEFAULT, Store.FORMAT_KEY)
@@ -66,11 +71,11 @@ record StoredTable<K, V>(Column<K, V> column, Bytes bytes) implements Table<K, V
                                 .orElse(0L)) {
             bytes.put(Database.DEFAULT, Store.FORMAT_KEY, Keys.number(format));
         }
-        bytes.put(column.number(), column.stored(key), column.rowBytes().apply(row));
+        bytes.put(column.number(), column.keyBytes(key), column.rowBytes(row));
     }
 
     @Override
     public void remove(K key) {
-        bytes.remove(column.number(), column.stored(key));
+        bytes.remove(column.number(), column.keyBytes(key));
     }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.table;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
@@ -41,6 +42,12 @@ import java.util.UUID;
 
 /** The mapping tables in writable form, as the code that applies an event sees them. */
 public interface Tables extends TablesView {
+
+    @Override
+    @Internal
+    default <K, V> Table<K, V> table(TableSpec<K, V> spec) {
+        return (Table<K, V>) spec.accessor().apply(this);
+    }
 
     @Override
     Table<VolumeId, VolumeRow> volumes();
@@ -155,17 +162,17 @@ public interface Tables extends TablesView {
 
     @Override
     default Table<VolumeId, RewriteRow> rewrites() {
-        return new AbsentTable<>();
+        return table(Schema.REWRITES);
     }
 
     @Override
     default Table<UUID, HoldRow> holds() {
-        return new AbsentTable<>();
+        return table(Schema.HOLDS);
     }
 
     @Override
     default Table<VolumeId, Long> rewriteChanges() {
-        return new AbsentTable<>();
+        return table(Schema.REWRITE_CHANGES);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.table;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
@@ -41,6 +42,12 @@ import java.util.UUID;
 
 /** A read-only view of the mapping tables at one log index. */
 public interface TablesView {
+
+    /** Returns a table of {@link Schema}. A new table needs no accessor of its own. */
+    @Internal
+    default <K, V> TableView<K, V> table(TableSpec<K, V> spec) {
+        return spec.accessor().apply(this);
+    }
 
     /** Maps a volume id to its row. */
     TableView<VolumeId, VolumeRow> volumes();
@@ -173,22 +180,19 @@ public interface TablesView {
         return new AbsentTable<>();
     }
 
-    /** Maps a volume id to its rewrite that has not ended. */
+    /** See {@link Schema#REWRITES}. */
     default TableView<VolumeId, RewriteRow> rewrites() {
-        return new AbsentTable<>();
+        return table(Schema.REWRITES);
     }
 
-    /** The holds that processes have placed on snapshots, by id. */
+    /** See {@link Schema#HOLDS}. */
     default TableView<UUID, HoldRow> holds() {
-        return new AbsentTable<>();
+        return table(Schema.HOLDS);
     }
 
-    /**
-     * Maps a volume that was never published, except to its rewrites, to the number of changes that
-     * these made to its publications.
-     */
+    /** See {@link Schema#REWRITE_CHANGES}. */
     default TableView<VolumeId, Long> rewriteChanges() {
-        return new AbsentTable<>();
+        return table(Schema.REWRITE_CHANGES);
     }
 
     /** The most recent cluster events, by number. */

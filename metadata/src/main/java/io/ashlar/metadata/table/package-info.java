@@ -1,6 +1,6 @@
 /**
- * The interfaces for reading and writing the mapping tables as sorted maps, and an implementation
- * in memory.
+ * The declarations of the mapping tables ({@link io.ashlar.metadata.table.Schema}), the interfaces
+ * for reading and writing them as sorted maps, and an implementation in memory.
  */
 @NullMarked
 package io.ashlar.metadata.table;

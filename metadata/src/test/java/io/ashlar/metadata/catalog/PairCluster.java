@@ -30,9 +30,9 @@ import io.ashlar.metadata.model.SpaceDemand;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.MemoryTables;
-import io.ashlar.metadata.table.Table;
+import io.ashlar.metadata.table.Schema;
+import io.ashlar.metadata.table.TableSpec;
 import io.ashlar.metadata.table.Tables;
-import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,7 +42,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * The cluster of {@link PairsTest}: the tables, a leader with all its periodic tasks, and the
@@ -62,15 +61,6 @@ final class PairCluster {
     static final VolumePolicy TWO_MIRRORS = new VolumePolicy(2, 1);
 
     private static final String PEER = "peer@localhost:1";
-    private static final List<Method> TABLES =
-            Stream.of(MemoryTables.class.getMethods())
-                    .filter(method -> method.getReturnType() == Table.class)
-                    .toList();
-    private static final Method PUT =
-            Stream.of(Table.class.getMethods())
-                    .filter(method -> method.getName().equals("put"))
-                    .findFirst()
-                    .orElseThrow();
 
     final MemoryTables tables = new MemoryTables();
     final PairStorage storage = new PairStorage(tables);
@@ -131,7 +121,7 @@ final class PairCluster {
 
     /** Copies a cluster that has not run yet, which is faster than building another. */
     PairCluster(PairCluster original) {
-        for (Method table : TABLES) {
+        for (TableSpec<?, ?> table : Schema.tables()) {
             copy(table, original.tables);
         }
         tables.putCluster(original.tables.cluster());
@@ -146,21 +136,8 @@ final class PairCluster {
         ids = original.ids;
     }
 
-    private void copy(Method table, Tables from) {
-        try {
-            Object target = table.invoke(tables);
-            for (List<Object> entry : entries((Table<?, ?>) table.invoke(from))) {
-                PUT.invoke(target, entry.toArray());
-            }
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    private static List<List<Object>> entries(Table<?, ?> table) {
-        List<List<Object>> entries = new ArrayList<>();
-        table.scan((key, row) -> entries.add(List.of(key, row)));
-        return entries;
+    private <K, V> void copy(TableSpec<K, V> spec, Tables from) {
+        from.table(spec).scan(tables.table(spec)::put);
     }
 
     UUID newId() {

@@ -29,8 +29,10 @@ import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceGeneration;
+import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
+import io.ashlar.metadata.model.EndedSnapshot;
 import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentFlush;
@@ -39,6 +41,7 @@ import io.ashlar.metadata.model.FlushedPosition;
 import io.ashlar.metadata.model.Hold;
 import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
@@ -51,6 +54,7 @@ import io.ashlar.metadata.model.MirrorContent;
 import io.ashlar.metadata.model.MirrorMove;
 import io.ashlar.metadata.model.MoveView;
 import io.ashlar.metadata.model.NewsKind;
+import io.ashlar.metadata.model.NewsRange;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.NvmePort;
@@ -62,6 +66,9 @@ import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.PublishedSubsystem;
 import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.Receipt;
+import io.ashlar.metadata.model.ReceiptNumber;
+import io.ashlar.metadata.model.ReceiptRange;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.metadata.model.RequestResult;
@@ -75,21 +82,28 @@ import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
+import io.ashlar.metadata.model.ServerVolume;
 import io.ashlar.metadata.model.SnapshotGroup;
+import io.ashlar.metadata.model.SnapshotHeir;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.SparedIds;
 import io.ashlar.metadata.model.StoredOperation;
 import io.ashlar.metadata.model.TableRow;
+import io.ashlar.metadata.model.Tally;
+import io.ashlar.metadata.model.TokenKey;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.UnlistedMirror;
 import io.ashlar.metadata.model.Usage;
+import io.ashlar.metadata.model.VolumeExtent;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeState;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.metadata.table.Schema;
+import io.ashlar.metadata.table.Tables;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -99,7 +113,7 @@ import java.util.Set;
 import java.util.UUID;
 
 /** At least one sample of every encoded type, with a distinct value in every field. */
-final class Samples {
+public final class Samples {
 
     private static final UUID UUID_1 = new UUID(0x0102030405060708L, 0x8910111213141516L);
     private static final ClusterId CLUSTER = new ClusterId(UUID_1);
@@ -1023,5 +1037,53 @@ final class Samples {
                                                                 new HostPort("10.0.0.1", 4420),
                                                                 7)))))),
                 new Reply.Answered(new Answer.Mirrors(List.of(UNLISTED.mirror()))));
+    }
+
+    /** Puts one row into every table. */
+    public static void fill(Tables tables) {
+        SnapshotKey snapshot = new SnapshotKey(VOLUME, SNAPSHOT);
+        TokenKey key = new TokenKey(7, UUID_1);
+        tables.volumes().put(VOLUME, VOLUME_ROW);
+        tables.names().put("db", VOLUME);
+        tables.requests().put(UUID_1, VOLUME);
+        tables.extents().put(EXTENT, EXTENT_ROW);
+        tables.locations().put(MIRROR, LOCATION_ROW);
+        tables.servers().put(SERVER, SERVER_ROW);
+        tables.devices().put(DEVICE, DEVICE_ROW);
+        tables.usage().put(DEVICE, new Usage(2, 1L << 33));
+        tables.placed().put(new DeviceMirror(DEVICE, MIRROR), new VolumeExtent(VOLUME, EXTENT, 3));
+        tables.held().put(new ServerVolume(SERVER, VOLUME), 9L);
+        tables.published().put(new HostSubsystem("nqn.host", VOLUME, Optional.empty()), 4L);
+        tables.published().put(new HostSubsystem("nqn.host", VOLUME, Optional.of(SNAPSHOT)), 5L);
+        tables.unsettled().put(EXTENT, VOLUME);
+        tables.heirs().put(new SnapshotHeir(snapshot, new VolumeId(77)), new VolumeId(77));
+        tables.snapshots().put(snapshot, SNAPSHOT_ROW);
+        tables.planned().put(SNAPSHOT, VOLUME);
+        tables.ended().put(5L, new EndedSnapshot(16_389, snapshot));
+        tables.schedules().put(SCHEDULE_ROW.id(), SCHEDULE_ROW);
+        tables.jobs().put(JOB.id(), JOB);
+        tables.runners().put(RUNNER.id(), RUNNER);
+        tables.backups().put(VOLUME, BACKUP);
+        tables.formerNames().put("old", VOLUME);
+        tables.tokens().put(TOKEN.id(), TOKEN);
+        tables.prefixUsage().put("team-", QUOTA);
+        tables.receipts()
+                .put(
+                        key,
+                        new Receipt(
+                                -5,
+                                AT,
+                                new RequestResult(RequestResult.Kind.SNAPSHOTS, List.of(304L))));
+        tables.receiptOrder().put(new ReceiptNumber(7, 8), UUID_1);
+        tables.receiptRanges().put(7L, new ReceiptRange(8, 9));
+        tables.operations().put(key, new StoredOperation(OPERATION, new UUID(5, 6), 300));
+        tables.operationOwners().put(UUID_1, 7L);
+        tables.news().put(NEWS.number(), NEWS);
+        tables.table(Schema.REWRITES).put(VOLUME, REWRITE);
+        tables.table(Schema.HOLDS).put(HOLD.id(), HOLD);
+        tables.table(Schema.REWRITE_CHANGES).put(VOLUME, 2L);
+        tables.putNewsRange(new NewsRange(1, 2, 3));
+        tables.putTally(new Tally(4, 5, 6));
+        tables.putCluster(ClusterRow.UNFORMED);
     }
 }

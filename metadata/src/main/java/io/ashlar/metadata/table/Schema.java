@@ -1,0 +1,414 @@
+package io.ashlar.metadata.table;
+
+import io.ashlar.common.api.Internal;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.SnapshotId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.BackupRow;
+import io.ashlar.metadata.model.DeviceMirror;
+import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.EndedSnapshot;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.HoldRow;
+import io.ashlar.metadata.model.HostSubsystem;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.NewsRow;
+import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.Receipt;
+import io.ashlar.metadata.model.ReceiptNumber;
+import io.ashlar.metadata.model.ReceiptRange;
+import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.RunnerRow;
+import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.ServerVolume;
+import io.ashlar.metadata.model.SnapshotHeir;
+import io.ashlar.metadata.model.SnapshotKey;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.StoredOperation;
+import io.ashlar.metadata.model.TokenKey;
+import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.metadata.model.Usage;
+import io.ashlar.metadata.model.VolumeExtent;
+import io.ashlar.metadata.model.VolumeLimits;
+import io.ashlar.metadata.model.VolumeRow;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Function;
+
+/**
+ * Declares each mapping table: its name, keys and rows. The tables in memory and in the store are
+ * both made from these declarations. Names, layouts and formats are stored, and never change
+ * (mapping-tables.md, "Storage format").
+ */
+@Internal
+public final class Schema {
+
+    private static final List<TableSpec<?, ?>> DECLARED = new ArrayList<>();
+
+    /** See {@link TablesView#volumes()}. */
+    public static final TableSpec<VolumeId, VolumeRow> VOLUMES =
+            declare(
+                    "volumes",
+                    KeyFormat.VOLUME,
+                    message(VolumeRow.class),
+                    Schema::formatOfVolume,
+                    TablesView::volumes);
+
+    /** See {@link TablesView#names()}. */
+    public static final TableSpec<String, VolumeId> NAMES =
+            declare(
+                    "names",
+                    KeyFormat.TEXT,
+                    KeyFormat.VOLUME.layout(),
+                    _ -> StorageFormat.ORIGINAL,
+                    TablesView::names);
+
+    /** See {@link TablesView#requests()}. */
+    public static final TableSpec<UUID, VolumeId> REQUESTS =
+            declare(
+                    "requests",
+                    KeyFormat.RANDOM_ID,
+                    KeyFormat.VOLUME.layout(),
+                    _ -> StorageFormat.ORIGINAL,
+                    TablesView::requests);
+
+    /** See {@link TablesView#extents()}. */
+    public static final TableSpec<ExtentId, ExtentRow> EXTENTS =
+            declare(
+                    "mirrors",
+                    KeyFormat.EXTENT,
+                    message(ExtentRow.class),
+                    _ -> StorageFormat.ORIGINAL,
+                    TablesView::extents);
+
+    /** See {@link TablesView#locations()}. */
+    public static final TableSpec<MirrorId, LocationRow> LOCATIONS =
+            declare(
+                    "locations",
+                    KeyFormat.MIRROR,
+                    message(LocationRow.class),
+                    _ -> StorageFormat.ORIGINAL,
+                    TablesView::locations);
+
+    /** See {@link TablesView#servers()}. */
+    public static final TableSpec<ServerId, ServerRow> SERVERS =
+            declare(
+                    "servers",
+                    KeyFormat.SERVER,
+                    message(ServerRow.class),
+                    row ->
+                            row.nvme().isPresent()
+                                    ? StorageFormat.NVME_AND_API
+                                    : StorageFormat.ORIGINAL,
+                    TablesView::servers);
+
+    /** See {@link TablesView#devices()}. */
+    public static final TableSpec<DeviceId, DeviceRow> DEVICES =
+            declare(
+                    "devices",
+                    KeyFormat.DEVICE,
+                    message(DeviceRow.class),
+                    row ->
+                            row.deviceClass().isPresent() || row.draining()
+                                    ? StorageFormat.MIRROR_RULES
+                                    : StorageFormat.ORIGINAL,
+                    TablesView::devices);
+
+    /** See {@link TablesView#usage()}. */
+    public static final TableSpec<DeviceId, Usage> USAGE =
+            declare(
+                    "usage",
+                    KeyFormat.DEVICE,
+                    message(Usage.class),
+                    _ -> StorageFormat.ORIGINAL,
+                    TablesView::usage);
+
+    /** See {@link TablesView#placed()}. */
+    public static final TableSpec<DeviceMirror, VolumeExtent> PLACED =
+            declare(
+                    "placed",
+                    KeyFormat.DEVICE_MIRROR,
+                    new Layout<>(
+                            (out, row) ->
+                                    out.number(row.volume().value())
+                                            .number(row.extent().value())
+                                            .number(row.wanted()),
+                            in ->
+                                    new VolumeExtent(
+                                            new VolumeId(in.number()),
+                                            new ExtentId(in.number()),
+                                            (int) in.number())),
+                    _ -> StorageFormat.ORIGINAL,
+                    TablesView::placed);
+
+    /** See {@link TablesView#held()}. */
+    public static final TableSpec<ServerVolume, Long> HELD =
+            declare(
+                    "held",
+                    KeyFormat.SERVER_VOLUME,
+                    KeyFormat.NUMBER.layout(),
+                    _ -> StorageFormat.ORIGINAL,
+                    TablesView::held);
+
+    /** See {@link TablesView#published()}. */
+    public static final TableSpec<HostSubsystem, Long> PUBLISHED =
+            declare(
+                    "published",
+                    KeyFormat.HOST_SUBSYSTEM,
+                    KeyFormat.NUMBER.layout(),
+                    _ -> StorageFormat.NVME_AND_API,
+                    TablesView::published);
+
+    /** See {@link TablesView#unsettled()}. */
+    public static final TableSpec<ExtentId, VolumeId> UNSETTLED =
+            declare(
+                    "unsettled",
+                    KeyFormat.EXTENT,
+                    KeyFormat.VOLUME.layout(),
+                    _ -> StorageFormat.ORIGINAL,
+                    TablesView::unsettled);
+
+    /** See {@link TablesView#heirs()}. */
+    public static final TableSpec<SnapshotHeir, VolumeId> HEIRS =
+            declare(
+                    "heirs",
+                    KeyFormat.SNAPSHOT_CLONE,
+                    KeyFormat.VOLUME.layout(),
+                    _ -> StorageFormat.ORIGINAL,
+                    TablesView::heirs);
+
+    /** See {@link TablesView#snapshots()}. */
+    public static final TableSpec<SnapshotKey, SnapshotRow> SNAPSHOTS =
+            declare(
+                    "snapshots",
+                    KeyFormat.VOLUME_SNAPSHOT,
+                    message(SnapshotRow.class),
+                    _ -> StorageFormat.SNAPSHOTS,
+                    TablesView::snapshots);
+
+    /** See {@link TablesView#planned()}. */
+    public static final TableSpec<SnapshotId, VolumeId> PLANNED =
+            declare(
+                    "planned",
+                    KeyFormat.SNAPSHOT,
+                    KeyFormat.VOLUME.layout(),
+                    _ -> StorageFormat.ORIGINAL,
+                    TablesView::planned);
+
+    /** See {@link TablesView#ended()}. */
+    public static final TableSpec<Long, EndedSnapshot> ENDED =
+            declare(
+                    "ended",
+                    KeyFormat.NUMBER,
+                    new Layout<>(
+                            (out, row) ->
+                                    KeyFormat.writeSnapshot(out, row.key()).number(row.number()),
+                            Schema::readEnded),
+                    _ -> StorageFormat.ORIGINAL,
+                    TablesView::ended);
+
+    /** See {@link TablesView#schedules()}. */
+    public static final TableSpec<Long, ScheduleRow> SCHEDULES =
+            declare(
+                    "schedules",
+                    KeyFormat.NUMBER,
+                    message(ScheduleRow.class),
+                    _ -> StorageFormat.SNAPSHOTS,
+                    TablesView::schedules);
+
+    /** See {@link TablesView#jobs()}. */
+    public static final TableSpec<Long, JobRow> JOBS =
+            declare(
+                    "jobs",
+                    KeyFormat.NUMBER,
+                    message(JobRow.class),
+                    _ -> StorageFormat.SNAPSHOTS,
+                    TablesView::jobs);
+
+    /** See {@link TablesView#runners()}. */
+    public static final TableSpec<Long, RunnerRow> RUNNERS =
+            declare(
+                    "runners",
+                    KeyFormat.NUMBER,
+                    message(RunnerRow.class),
+                    _ -> StorageFormat.ORIGINAL,
+                    TablesView::runners);
+
+    /** See {@link TablesView#backups()}. */
+    public static final TableSpec<VolumeId, BackupRow> BACKUPS =
+            declare(
+                    "backups",
+                    KeyFormat.VOLUME,
+                    message(BackupRow.class),
+                    _ -> StorageFormat.ORIGINAL,
+                    TablesView::backups);
+
+    /** See {@link TablesView#formerNames()}. */
+    public static final TableSpec<String, VolumeId> FORMER_NAMES =
+            declare(
+                    "former_names",
+                    KeyFormat.TEXT,
+                    KeyFormat.VOLUME.layout(),
+                    _ -> StorageFormat.NVME_AND_API,
+                    TablesView::formerNames);
+
+    /** See {@link TablesView#tokens()}. */
+    public static final TableSpec<Long, TokenRow> TOKENS =
+            declare(
+                    "tokens",
+                    KeyFormat.NUMBER,
+                    message(TokenRow.class),
+                    _ -> StorageFormat.NVME_AND_API,
+                    TablesView::tokens);
+
+    /** See {@link TablesView#prefixUsage()}. */
+    public static final TableSpec<String, Quota> PREFIX_USAGE =
+            declare(
+                    "prefix_usage",
+                    KeyFormat.TEXT,
+                    message(Quota.class),
+                    _ -> StorageFormat.NVME_AND_API,
+                    TablesView::prefixUsage);
+
+    /** See {@link TablesView#receipts()}. */
+    public static final TableSpec<TokenKey, Receipt> RECEIPTS =
+            declare(
+                    "receipts",
+                    KeyFormat.TOKEN_KEY,
+                    message(Receipt.class),
+                    _ -> StorageFormat.NVME_AND_API,
+                    TablesView::receipts);
+
+    /** See {@link TablesView#receiptOrder()}. */
+    public static final TableSpec<ReceiptNumber, UUID> RECEIPT_ORDER =
+            declare(
+                    "receipt_order",
+                    KeyFormat.RECEIPT_NUMBER,
+                    KeyFormat.RANDOM_ID.layout(),
+                    _ -> StorageFormat.NVME_AND_API,
+                    TablesView::receiptOrder);
+
+    /** See {@link TablesView#receiptRanges()}. */
+    public static final TableSpec<Long, ReceiptRange> RECEIPT_RANGES =
+            declare(
+                    "receipt_ranges",
+                    KeyFormat.NUMBER,
+                    new Layout<>(
+                            (out, row) -> out.number(row.first()).number(row.next()),
+                            in -> new ReceiptRange(in.number(), in.number())),
+                    _ -> StorageFormat.NVME_AND_API,
+                    TablesView::receiptRanges);
+
+    /** See {@link TablesView#operations()}. */
+    public static final TableSpec<TokenKey, StoredOperation> OPERATIONS =
+            declare(
+                    "operations",
+                    KeyFormat.TOKEN_KEY,
+                    message(StoredOperation.class),
+                    _ -> StorageFormat.NVME_AND_API,
+                    TablesView::operations);
+
+    /** See {@link TablesView#operationOwners()}. */
+    public static final TableSpec<UUID, Long> OPERATION_OWNERS =
+            declare(
+                    "operation_owners",
+                    KeyFormat.RANDOM_ID,
+                    KeyFormat.NUMBER.layout(),
+                    _ -> StorageFormat.NVME_AND_API,
+                    TablesView::operationOwners);
+
+    /** See {@link TablesView#news()}. */
+    public static final TableSpec<Long, NewsRow> NEWS =
+            declare(
+                    "news",
+                    KeyFormat.NUMBER,
+                    message(NewsRow.class),
+                    _ -> StorageFormat.ORIGINAL,
+                    TablesView::news);
+
+    /** Maps a volume id to its rewrite that has not ended. */
+    public static final TableSpec<VolumeId, RewriteRow> REWRITES =
+            declare(
+                    "rewrites",
+                    KeyFormat.VOLUME,
+                    message(RewriteRow.class),
+                    StorageFormat.REWRITES);
+
+    /** The holds that processes have placed on snapshots, by id. */
+    public static final TableSpec<UUID, HoldRow> HOLDS =
+            declare("holds", KeyFormat.RANDOM_ID, message(HoldRow.class), StorageFormat.REWRITES);
+
+    /**
+     * Maps a volume that was never published, except to its rewrites, to the number of changes that
+     * these made to its publications.
+     */
+    public static final TableSpec<VolumeId, Long> REWRITE_CHANGES =
+            declare(
+                    "rewrite_changes",
+                    KeyFormat.VOLUME,
+                    KeyFormat.NUMBER.layout(),
+                    StorageFormat.REWRITES);
+
+    private Schema() {}
+
+    /** Returns all tables. */
+    public static List<TableSpec<?, ?>> tables() {
+        return Collections.unmodifiableList(DECLARED);
+    }
+
+    /** Declares a table whose first row raises the stored tables to this format. */
+    private static <K, V> TableSpec<K, V> declare(
+            String name, KeyFormat<K> key, RowFormat<V> row, StorageFormat format) {
+        return declare(name, key, row, _ -> format, _ -> new AbsentTable<>());
+    }
+
+    /** Declares a table that also has a released accessor. */
+    private static <K, V> TableSpec<K, V> declare(
+            String name,
+            KeyFormat<K> key,
+            RowFormat<V> row,
+            Function<V, StorageFormat> format,
+            Function<TablesView, TableView<K, V>> accessor) {
+        TableSpec<K, V> spec = new TableSpec<>(DECLARED.size(), name, key, row, format, accessor);
+        DECLARED.add(spec);
+        return spec;
+    }
+
+    private static <V> RowFormat<V> message(Class<V> type) {
+        return new RowFormat.Message<>(type);
+    }
+
+    /**
+     * A release would drop what its format lacks: the first a volume's publications, limits and
+     * key, the second the rules for its mirrors, and the third its block size, labels and former
+     * names.
+     */
+    private static StorageFormat formatOfVolume(VolumeRow row) {
+        if (row.blockBytes() != VolumeRow.DEFAULT_BLOCK_BYTES
+                || !row.labels().isEmpty()
+                || !row.formerNames().isEmpty()) {
+            return StorageFormat.NVME_AND_API;
+        }
+        if (row.policy().hasMirrorRules()) {
+            return StorageFormat.MIRROR_RULES;
+        }
+        boolean plain =
+                row.publications().equals(Publications.NONE)
+                        && row.policy().limits().equals(VolumeLimits.NONE)
+                        && row.policy().key().isEmpty();
+        return plain ? StorageFormat.ORIGINAL : StorageFormat.SNAPSHOTS;
+    }
+
+    private static EndedSnapshot readEnded(Layout.Reader in) {
+        SnapshotKey key = KeyFormat.readSnapshot(in);
+        return new EndedSnapshot(in.number(), key);
+    }
+}

@@ -1,0 +1,43 @@
+package io.ashlar.metadata.table;
+
+import io.ashlar.common.api.Internal;
+import java.util.List;
+
+/**
+ * The versions of the stored tables. The tables keep the lowest format that their rows have ever
+ * required, and a release refuses to open a format that it does not know.
+ */
+@Internal
+public enum StorageFormat {
+    /** The format that every release reads. */
+    ORIGINAL(1),
+    /**
+     * Snapshots, or other rows that the first release would lose. It could, for example, delete a
+     * volume and leave its snapshots behind.
+     */
+    SNAPSHOTS(2),
+    /** Device classes, draining devices or rules for mirrors. */
+    MIRROR_RULES(3),
+    /**
+     * NVMe ports, publications to NVMe hosts, 4096-byte blocks, API tokens, labels or former names.
+     */
+    NVME_AND_API(4),
+    /** Rewrites or holds, which earlier releases would not honour. */
+    REWRITES(5);
+
+    private final int number;
+
+    StorageFormat(int number) {
+        this.number = number;
+    }
+
+    /** Returns the number under which the format is stored. */
+    public int number() {
+        return number;
+    }
+
+    /** Returns the highest format that this release reads. */
+    public static StorageFormat latest() {
+        return List.of(values()).getLast();
+    }
+}

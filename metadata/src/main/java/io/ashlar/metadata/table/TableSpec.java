@@ -1,0 +1,24 @@
+package io.ashlar.metadata.table;
+
+import io.ashlar.common.api.Internal;
+import java.util.function.Function;
+
+/**
+ * The declaration of one table in {@link Schema}.
+ *
+ * @param index its position in {@link Schema#tables()}, which is not stored
+ * @param name its name in the store
+ * @param format the function that returns the lowest format that can store a given row
+ * @param accessor the function that finds the table in an implementation of {@link TablesView} that
+ *     has only the released accessors
+ * @param <K> the key type
+ * @param <V> the row type
+ */
+@Internal
+public record TableSpec<K, V>(
+        int index,
+        String name,
+        KeyFormat<K> key,
+        RowFormat<V> row,
+        Function<V, StorageFormat> format,
+        Function<TablesView, TableView<K, V>> accessor) {}
