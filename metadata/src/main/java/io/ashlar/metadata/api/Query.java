@@ -321,4 +321,11 @@ public sealed interface Query {
      */
     @Internal
     record ListHolds(Optional<VolumeId> volume) implements Query {}
+
+    /**
+     * Asks for the leader's feature level. The answer is {@link Answer.Abilities}. The first
+     * release rejects the query with {@code WRONG_VERSION}.
+     */
+    @Internal
+    record ShowFeatureLevel() implements Query {}
 }

@@ -9,6 +9,7 @@ import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.MirrorMove;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
@@ -81,7 +82,7 @@ final class MoveWatch {
     }
 
     private boolean hasStalled(VolumeId volume, MirrorId mirror, ServerReport report, long now) {
-        if (report.abilities() < ServerReport.BALANCING) {
+        if (!Feature.BALANCING.supportedBy(report)) {
             return false; // a server of an earlier release reports no sizes
         }
         seen.add(mirror);

@@ -25,6 +25,7 @@ import io.ashlar.metadata.catalog.rules.SnapshotGroups;
 import io.ashlar.metadata.catalog.rules.TokenRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.NewsRange;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.Problem;
@@ -70,6 +71,7 @@ public final class Reader {
             case Query.ListRewrites q -> RewriteRule.answer(tables, q, group.clockMillis());
             case Query.ListHolds q ->
                     new Answer.Holds(HoldRule.at(tables, group.clockMillis()).list(q.volume()));
+            case Query.ShowFeatureLevel() -> new Answer.Abilities(Feature.latestPeerLevel());
             case Query.ListSchedules() -> new Answer.Schedules(tables.schedules().rows());
             case Query.ShowBalance q -> BalanceStatus.answer(tables, group.view(), q);
             case Query.ListJobs q -> JobLists.answer(tables, group.view(), q);

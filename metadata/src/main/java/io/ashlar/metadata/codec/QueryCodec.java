@@ -56,6 +56,7 @@ public final class QueryCodec {
                             .setStage(RowCodec.encode(q.stage()));
             case Query.ListSubsystems q -> p.setListSubsystems(q.hostNqn());
             case Query.ListPublished q -> p.setListSubsystems(q.hostNqn()).setNumbered(true);
+            case Query.ShowFeatureLevel() -> p.getListAbilitiesBuilder();
             case Query.ListTokens() -> p.getListTokensBuilder();
             case Query.ListOperations q -> p.setListOperations(OperationCodec.encode(q));
             case Query.ListRewrites q -> p.setListRewrites(RewriteCodec.encode(q));

@@ -19,6 +19,7 @@ import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.InSyncMirror;
@@ -66,7 +67,9 @@ public sealed interface Event {
     /**
      * The highest feature level that this version can apply, for events and for {@link Stamped}.
      */
-    int LEVEL = 9;
+    int LEVEL = Feature.latestPeerLevel();
+
+    // The following constants are released. New code uses Feature.
 
     /** The feature level that introduced NVMe ports, publications to NVMe hosts and block sizes. */
     int NVME_LEVEL = 8;
@@ -87,7 +90,7 @@ public sealed interface Event {
      * after an event that already requires that level.
      */
     default int level() {
-        return 1;
+        return Feature.ORIGINAL.peerLevel();
     }
 
     /**
@@ -130,7 +133,7 @@ public sealed interface Event {
     record NvmeAdvertised(Holder process, Optional<HostPort> address) implements Event {
         @Override
         public int level() {
-            return NVME_LEVEL;
+            return Feature.NVME.peerLevel();
         }
     }
 
@@ -179,18 +182,20 @@ public sealed interface Event {
         @Override
         public int level() {
             if (volume.blockBytes() != VolumeRow.DEFAULT_BLOCK_BYTES) {
-                return NVME_LEVEL;
+                return Feature.BLOCK_SIZES.peerLevel();
             }
             if (!volume.labels().isEmpty()) {
-                return API_LEVEL;
+                return Feature.LABELS.peerLevel();
             }
             if (volume.policy().hasMirrorRules()) {
-                return 7;
+                return Feature.MIRROR_RULES.peerLevel();
             }
-            boolean plain =
-                    volume.policy().key().isEmpty()
-                            && volume.policy().limits().equals(VolumeLimits.NONE);
-            return plain ? 1 : Stamped.RENUMBERED;
+            if (volume.policy().key().isPresent()) {
+                return Feature.ENCRYPTION.peerLevel();
+            }
+            return volume.policy().limits().equals(VolumeLimits.NONE)
+                    ? Event.super.level()
+                    : Feature.INITIAL_LIMITS.peerLevel();
         }
     }
 
@@ -233,9 +238,11 @@ public sealed interface Event {
         @Override
         public int level() {
             if (next.rows().stream().anyMatch(NumberedSubsystems::isNumbered)) {
-                return NUMBERED_SUBSYSTEMS_LEVEL;
+                return Feature.NUMBERED_SUBSYSTEMS.peerLevel();
             }
-            return next.hosts().isEmpty() ? 4 : NVME_LEVEL;
+            return next.hosts().isEmpty()
+                    ? Feature.PUBLICATIONS.peerLevel()
+                    : Feature.NVME.peerLevel();
         }
     }
 
@@ -250,7 +257,7 @@ public sealed interface Event {
 
         @Override
         public int level() {
-            return NVME_LEVEL;
+            return Feature.NVME.peerLevel();
         }
     }
 
@@ -265,7 +272,9 @@ public sealed interface Event {
 
         @Override
         public int level() {
-            return next.hasMirrorRules() ? 7 : 4;
+            return next.hasMirrorRules()
+                    ? Feature.MIRROR_RULES.peerLevel()
+                    : Feature.POLICY_CHANGES.peerLevel();
         }
     }
 
@@ -297,7 +306,7 @@ public sealed interface Event {
 
         @Override
         public int level() {
-            return keepSnapshots ? 7 : Event.super.level();
+            return keepSnapshots ? Feature.RETAINED_SNAPSHOTS.peerLevel() : Event.super.level();
         }
     }
 
@@ -323,7 +332,7 @@ public sealed interface Event {
 
         @Override
         public int level() {
-            return 4;
+            return Feature.SNAPSHOTS.peerLevel();
         }
     }
 
@@ -354,7 +363,7 @@ public sealed interface Event {
 
         @Override
         public int level() {
-            return sizeBytes == 0 ? 1 : 7;
+            return sizeBytes == 0 ? Event.super.level() : Feature.GROWN_SNAPSHOTS.peerLevel();
         }
     }
 
@@ -393,7 +402,7 @@ public sealed interface Event {
 
         @Override
         public int level() {
-            return 4;
+            return Feature.SNAPSHOTS.peerLevel();
         }
     }
 
@@ -450,7 +459,7 @@ public sealed interface Event {
 
         @Override
         public int level() {
-            return 7;
+            return Feature.BACKUP_SCHEDULES.peerLevel();
         }
     }
 
@@ -507,7 +516,7 @@ public sealed interface Event {
     record BackupRecorded(BackupRow backup, long job, long epoch) implements Event {
         @Override
         public int level() {
-            return 7;
+            return Feature.BACKUP_SCHEDULES.peerLevel();
         }
     }
 
@@ -515,7 +524,7 @@ public sealed interface Event {
     record RunnerRegistered(long runner, String name) implements Event {
         @Override
         public int level() {
-            return 7;
+            return Feature.BACKUP_SCHEDULES.peerLevel();
         }
     }
 
@@ -539,7 +548,7 @@ public sealed interface Event {
 
         @Override
         public int level() {
-            return 7;
+            return Feature.FLATTENING.peerLevel();
         }
     }
 
@@ -553,7 +562,7 @@ public sealed interface Event {
 
         @Override
         public int level() {
-            return LEVEL;
+            return Feature.FLATTENING.peerLevel();
         }
     }
 
@@ -607,7 +616,7 @@ public sealed interface Event {
 
         @Override
         public int level() {
-            return 7;
+            return Feature.ROLLBACK_DETECTION.peerLevel();
         }
     }
 
@@ -687,7 +696,7 @@ public sealed interface Event {
 
         @Override
         public int level() {
-            return 7;
+            return Feature.BALANCING.peerLevel();
         }
     }
 
@@ -695,7 +704,7 @@ public sealed interface Event {
     record DeviceDraining(DeviceId device, boolean draining) implements Event {
         @Override
         public int level() {
-            return 7;
+            return Feature.BALANCING.peerLevel();
         }
     }
 
@@ -703,7 +712,7 @@ public sealed interface Event {
     record BalancerSwitched(boolean enabled) implements Event {
         @Override
         public int level() {
-            return 7;
+            return Feature.BALANCING.peerLevel();
         }
     }
 
@@ -711,7 +720,7 @@ public sealed interface Event {
     record DeviceSlowChanged(DeviceId device, boolean slow, String evidence) implements Event {
         @Override
         public int level() {
-            return 7;
+            return Feature.BALANCING.peerLevel();
         }
     }
 
@@ -738,7 +747,7 @@ public sealed interface Event {
 
         @Override
         public int level() {
-            return 7;
+            return Feature.MAINTENANCE.peerLevel();
         }
     }
 
@@ -750,7 +759,7 @@ public sealed interface Event {
 
         @Override
         public int level() {
-            return 2;
+            return Feature.REMOVAL.peerLevel();
         }
     }
 
@@ -762,7 +771,7 @@ public sealed interface Event {
 
         @Override
         public int level() {
-            return 2;
+            return Feature.REMOVAL.peerLevel();
         }
     }
 
@@ -772,7 +781,7 @@ public sealed interface Event {
             implements Event {
         @Override
         public int level() {
-            return 7;
+            return Feature.MIRROR_RULES.peerLevel();
         }
     }
 
@@ -792,7 +801,7 @@ public sealed interface Event {
 
         @Override
         public int level() {
-            return API_LEVEL;
+            return Feature.RENAMING.peerLevel();
         }
     }
 
@@ -809,7 +818,7 @@ public sealed interface Event {
 
         @Override
         public int level() {
-            return API_LEVEL;
+            return Feature.LABELS.peerLevel();
         }
     }
 
@@ -822,7 +831,7 @@ public sealed interface Event {
 
         @Override
         public int level() {
-            return API_LEVEL;
+            return Feature.TOKENS.peerLevel();
         }
     }
 
@@ -874,7 +883,7 @@ public sealed interface Event {
 
         @Override
         public int level() {
-            return Math.max(API_LEVEL, change.level());
+            return Math.max(Feature.TOKENS.peerLevel(), change.level());
         }
     }
 
@@ -913,7 +922,7 @@ public sealed interface Event {
     record RewriteStarted(RewriteRow row, long publicationChanges) implements Event {
         @Override
         public int level() {
-            return REWRITE_LEVEL;
+            return Feature.REWRITES.peerLevel();
         }
     }
 
@@ -937,7 +946,7 @@ public sealed interface Event {
     record SnapshotHeld(HoldRow row, boolean renewal) implements Event {
         @Override
         public int level() {
-            return REWRITE_LEVEL;
+            return Feature.REWRITES.peerLevel();
         }
     }
 

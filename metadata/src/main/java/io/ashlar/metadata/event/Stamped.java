@@ -1,5 +1,7 @@
 package io.ashlar.metadata.event;
 
+import io.ashlar.metadata.model.Feature;
+
 /**
  * An event with the additional fields that the log stores.
  *
@@ -10,6 +12,8 @@ package io.ashlar.metadata.event;
  *     it
  */
 public record Stamped(Event event, long atMillis, boolean renumbered) {
+
+    // These constants are released. New code uses Feature.
 
     /** The feature level that introduced timestamps. */
     public static final int TIMED = 3;
@@ -22,7 +26,11 @@ public record Stamped(Event event, long atMillis, boolean renumbered) {
 
     /** Returns the feature level that a metadata peer needs to apply this event. */
     public int level() {
-        return Math.max(event.level(), renumbered ? RENUMBERED : atMillis > 0 ? TIMED : 0);
+        return Math.max(
+                event.level(),
+                renumbered
+                        ? Feature.RENUMBERING.peerLevel()
+                        : atMillis > 0 ? Feature.TIMESTAMPS.peerLevel() : 0);
     }
 
     /**
@@ -35,7 +43,8 @@ public record Stamped(Event event, long atMillis, boolean renumbered) {
      * @param known whether all metadata peers support renumbered events; if not, no event is marked
      */
     public static Stamped proposed(Event event, long atMillis, boolean late, boolean known) {
-        boolean says = event.level() > 1 && event.numberedFrom().isPresent();
+        boolean says =
+                event.level() > Feature.ORIGINAL.peerLevel() && event.numberedFrom().isPresent();
         return new Stamped(event, atMillis, known && (late || says));
     }
 

@@ -19,8 +19,8 @@ import java.util.Set;
  *     out
  * @param volumes the activity of the volumes that it serves or resyncs, limited to the {@link
  *     #MOST_VOLUMES} busiest
- * @param abilities the server's feature level, such as {@link #SNAPSHOTS}. Each level includes the
- *     lower ones. A feature is enabled only when all live servers support it
+ * @param abilities the server's feature level ({@link Feature}). Each level includes the lower
+ *     ones. A feature is enabled only when all live servers support it
  * @param masterKeys the ids of the master keys that the server has; it can serve an encrypted
  *     volume only if one of them wraps the volume's key
  * @param load the server's device latencies, mirror sizes and copy activity
@@ -34,6 +34,8 @@ public record ServerReport(
         int abilities,
         Set<MasterId> masterKeys,
         ServerLoad load) {
+
+    // The constants for single levels are released. New code uses Feature.
 
     /** The feature level that supports snapshots. */
     public static final int SNAPSHOTS = 1;
@@ -69,7 +71,7 @@ public record ServerReport(
     public static final int NUMBERED_SUBSYSTEMS = 6;
 
     /** The feature level of servers of this version. */
-    public static final int ABILITIES = NUMBERED_SUBSYSTEMS;
+    public static final int ABILITIES = Feature.latestServerLevel();
 
     /** An empty report, as servers of the first version send it. */
     public static final ServerReport NONE = new ServerReport("", List.of(), List.of());

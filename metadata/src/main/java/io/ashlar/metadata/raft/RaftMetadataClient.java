@@ -206,6 +206,9 @@ public final class RaftMetadataClient implements MetadataClient {
 
     private Answer call(Query query) {
         limit.begin();
+        if (query instanceof Query.ShowFeatureLevel) {
+            var _ = read(new Ask.Locate()); // a follower would answer with its own level
+        }
         return switch (read(new Ask.Of(query))) {
             case Reply.Answered(Answer answer) -> answer;
             case Reply.Stale(), Reply.Elsewhere(), Reply.Unchanged() ->

@@ -8,13 +8,20 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Creates empty volumes and clones. Each call has one request id, so a retry makes no duplicate.
@@ -45,13 +52,11 @@ public final class VolumeCreation {
     }
 
     /**
-     * Creates a volume that reads as zeros. A metadata group of an earlier version ignores the
-     * volume key, the block size or the rules for the mirrors, and creates a volume without them;
-     * this method then deletes that volume again.
+     * Creates a volume that reads as zeros.
      *
      * @param extentBytes the extent size; 0 for the default
      * @param blockBytes the logical block size for NVMe hosts
-     * @throws StorageException {@code WRONG_VERSION} if the group ignored a setting
+     * @throws StorageException {@code WRONG_VERSION} if the group would ignore a setting
      */
     public VolumeView create(
             String name, long sizeBytes, long extentBytes, VolumePolicy policy, int blockBytes) {
@@ -59,24 +64,22 @@ public final class VolumeCreation {
                 new Command.CreateVolume(
                                 UUID.randomUUID(), name, sizeBytes, extentBytes, policy, blockBytes)
                         .withLabels(labels);
-        VolumeView created = metadata.submit(command, Answer.Volume.class).view();
-        if (!metadata.mayIgnoreSettings()) {
-            return created;
+        List<Setting> settings = mirrorRules(policy);
+        if (blockBytes != VolumeRow.DEFAULT_BLOCK_BYTES) {
+            settings.addFirst(
+                    new Setting(
+                            Feature.BLOCK_SIZES,
+                            row -> row.blockBytes() == blockBytes,
+                            () -> without(blockBytes + "-byte blocks")));
         }
-        if (!created.volume().policy().key().equals(policy.key())) {
-            metadata.submit(new Command.DeleteVolume(name, false), Answer.Done.class);
-            throw new StorageException(
-                    ErrorCode.WRONG_VERSION,
-                    "the metadata group runs a version without encrypted volumes: upgrade it");
+        if (policy.key().isPresent()) {
+            settings.addFirst(
+                    new Setting(
+                            Feature.ENCRYPTION,
+                            row -> row.policy().key().equals(policy.key()),
+                            () -> without("encrypted volumes")));
         }
-        if (created.volume().blockBytes() != blockBytes) {
-            metadata.submit(new Command.DeleteVolume(name, false), Answer.Done.class);
-            throw new StorageException(
-                    ErrorCode.WRONG_VERSION,
-                    "the metadata group runs a version without %d-byte blocks: upgrade it"
-                            .formatted(blockBytes));
-        }
-        return checkRules(created, policy);
+        return submit(command, settings);
     }
 
     /**
@@ -95,15 +98,67 @@ public final class VolumeCreation {
                                 sizeBytes,
                                 policy)
                         .withLabels(labels);
-        return checkRules(metadata.submit(command, Answer.Volume.class).view(), policy);
+        return submit(command, mirrorRules(policy));
     }
 
-    private VolumeView checkRules(VolumeView created, VolumePolicy requested) {
-        if (metadata.mayIgnoreSettings() && !created.volume().policy().sameMirrorRules(requested)) {
-            metadata.submit(
-                    new Command.DeleteVolume(created.volume().name(), false), Answer.Done.class);
-            throw VolumePolicyChange.rulesIgnored();
+    /** A requested setting that an earlier version would ignore. */
+    private record Setting(
+            Feature feature, Predicate<VolumeRow> stored, Supplier<StorageException> refusal) {}
+
+    private static List<Setting> mirrorRules(VolumePolicy policy) {
+        List<Setting> settings = new ArrayList<>();
+        if (policy.hasMirrorRules()) {
+            settings.add(
+                    new Setting(
+                            Feature.MIRROR_RULES,
+                            row -> row.policy().sameMirrorRules(policy),
+                            VolumePolicyChange::rulesIgnored));
+        }
+        return settings;
+    }
+
+    private static StorageException without(String what) {
+        return new StorageException(
+                ErrorCode.WRONG_VERSION,
+                "the metadata group runs a version without " + what + ": upgrade it");
+    }
+
+    /**
+     * Submits the command unless the leader lacks a setting's feature. The first release cannot
+     * tell its level, and an older peer may become the leader after the query. A volume that was
+     * created without a setting is therefore deleted again.
+     */
+    private VolumeView submit(Command command, List<Setting> settings) {
+        if (settings.isEmpty() || !metadata.mayIgnoreSettings()) {
+            return metadata.submit(command, Answer.Volume.class).view();
+        }
+        OptionalInt level = leaderLevel();
+        for (Setting setting : settings) {
+            if (level.isPresent() && level.getAsInt() < setting.feature().peerLevel()) {
+                throw setting.refusal().get();
+            }
+        }
+        VolumeView created = metadata.submit(command, Answer.Volume.class).view();
+        for (Setting setting : settings) {
+            if (!setting.stored().test(created.volume())) {
+                metadata.submit(
+                        new Command.DeleteVolume(created.volume().name(), false),
+                        Answer.Done.class);
+                throw setting.refusal().get();
+            }
         }
         return created;
+    }
+
+    private OptionalInt leaderLevel() {
+        try {
+            return OptionalInt.of(
+                    metadata.ask(new Query.ShowFeatureLevel(), Answer.Abilities.class).events());
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.WRONG_VERSION) {
+                throw e;
+            }
+            return OptionalInt.empty();
+        }
     }
 }

@@ -16,6 +16,7 @@ import io.ashlar.metadata.catalog.rules.SpaceRule.Work;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MirrorMove.Reason;
 import io.ashlar.metadata.model.ServerReport;
@@ -42,9 +43,6 @@ import java.util.stream.Stream;
  * devices at once, but extents only on demand, so that a balanced cluster costs little.
  */
 final class ClusterModel {
-
-    /** The feature level of the log that supports moves. */
-    private static final int LOG_LEVEL = 7;
 
     /** The most unsettled extents to read. A cluster with more is being repaired. */
     private static final int MAX_UNSETTLED = 2048;
@@ -165,7 +163,8 @@ final class ClusterModel {
 
     /** Whether every metadata peer can apply the start of a move. */
     private boolean peersSupportMoves() {
-        return tables.tally().level() >= LOG_LEVEL || leader.allPeersSupport(LOG_LEVEL);
+        int level = Feature.BALANCING.peerLevel();
+        return tables.tally().level() >= level || leader.allPeersSupport(level);
     }
 
     /** Returns why the balancer waits, if it does. */
@@ -186,8 +185,7 @@ final class ClusterModel {
         }
         for (ServerRow server : servers.values()) {
             ServerReport report = leader.reports().getOrDefault(server.id(), ServerReport.NONE);
-            if (server.state() == ServerState.ALIVE
-                    && report.abilities() < ServerReport.BALANCING) {
+            if (server.state() == ServerState.ALIVE && !Feature.BALANCING.supportedBy(report)) {
                 return Optional.of(
                         "server '%s' runs an earlier version, or has not reported yet"
                                 .formatted(server.id()));

@@ -10,8 +10,8 @@ import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.Origin;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
@@ -107,7 +107,7 @@ final class ClonePlans {
         if (volume.origin().isEmpty() || volume.flattening()) {
             return new Answered(new Answer.Done());
         }
-        SnapshotPlans.checkServers(tables, leader.reports(), ServerReport.FLATTEN, "flattening");
+        SnapshotPlans.checkServers(tables, leader.reports(), Feature.FLATTENING, "flattening");
         return new Proposed(new Event.FlattenRequested(c.volume()));
     }
 

@@ -14,10 +14,10 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.Counters;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
 import io.ashlar.metadata.model.Recurrence;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.Utf8;
 import io.ashlar.metadata.model.VolumeRow;
@@ -50,7 +50,7 @@ final class JobPlans {
         List<VolumeId> volumes = SchedulePlans.volumes(tables, c.volumes());
         check(c.recurrence());
         check(tables, c.task(), volumes);
-        SnapshotPlans.checkServers(tables, leader.reports(), ServerReport.SNAPSHOTS, "snapshots");
+        SnapshotPlans.checkServers(tables, leader.reports(), Feature.SNAPSHOTS, "snapshots");
         Counters next = tables.cluster().next();
         JobRow job =
                 new JobRow(

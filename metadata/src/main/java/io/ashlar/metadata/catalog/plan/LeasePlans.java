@@ -15,6 +15,7 @@ import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.LeaseBasis;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumeRow;
@@ -80,14 +81,14 @@ final class LeasePlans {
         if (volume.policy().minCopies() > 1) {
             checkMinCopies(volume, server, Optional.ofNullable(report));
         }
-        if (report != null && report.abilities() < ServerReport.ENCRYPTION && encrypted) {
+        if (report != null && !Feature.ENCRYPTION.supportedBy(report) && encrypted) {
             throw new Refusal(
                     ErrorCode.WRONG_VERSION,
                     "volume '%s' is encrypted, and server '%s' runs a version without encryption: upgrade it"
                             .formatted(volume.name(), server));
         }
         if (report != null
-                && report.abilities() < ServerReport.SNAPSHOTS
+                && !Feature.SNAPSHOTS.supportedBy(report)
                 && (volume.origin().isPresent()
                         || !Views.snapshots(tables, volume.id()).isEmpty())) {
             throw new Refusal(
@@ -95,14 +96,14 @@ final class LeasePlans {
                     "volume '%s' has snapshots or is a clone, and server '%s' runs a version without support for snapshots: upgrade it on that server"
                             .formatted(volume.name(), server));
         }
-        if (report != null && report.abilities() < ServerReport.PUBLICATIONS && published) {
+        if (report != null && !Feature.PUBLICATIONS.supportedBy(report) && published) {
             throw new Refusal(
                     ErrorCode.WRONG_VERSION,
                     "volume '%s' is published to nodes, and server '%s' runs a version that does not restrict access to them: upgrade it"
                             .formatted(volume.name(), server));
         }
         if (report != null
-                && report.abilities() < ServerReport.NVME
+                && !Feature.NVME.supportedBy(report)
                 && !volume.publications().hosts().isEmpty()) {
             throw new Refusal(
                     ErrorCode.WRONG_VERSION,
@@ -122,7 +123,7 @@ final class LeasePlans {
                     "%s, and server '%s' has not yet reported whether it supports that: try again in a moment"
                             .formatted(rule, server));
         }
-        if (report.get().abilities() < ServerReport.BALANCING) {
+        if (!Feature.MIRROR_RULES.supportedBy(report.get())) {
             throw new Refusal(
                     ErrorCode.WRONG_VERSION,
                     "%s, and server '%s' runs a version that does not enforce that: upgrade it"

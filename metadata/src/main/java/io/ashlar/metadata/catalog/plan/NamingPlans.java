@@ -12,9 +12,9 @@ import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.RenameRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.RewriteRow;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeRow;
@@ -59,7 +59,7 @@ final class NamingPlans {
             checkMayKeepName(volume, c.newName());
         }
         // An older server would not find the volume by a former name.
-        SnapshotPlans.checkServers(tables, leader.reports(), ServerReport.RENAME, "renaming");
+        SnapshotPlans.checkServers(tables, leader.reports(), Feature.RENAMING, "renaming");
         return new Proposed(new Event.VolumeRenamed(volume.id(), c.name(), c.newName(), c.force()));
     }
 

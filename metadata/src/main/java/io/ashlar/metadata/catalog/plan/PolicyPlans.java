@@ -16,7 +16,7 @@ import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ExtentRow;
-import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
@@ -111,7 +111,7 @@ final class PolicyPlans {
         SnapshotPlans.checkServers(
                 tables,
                 leader.reports(),
-                ServerReport.BALANCING,
+                Feature.MIRROR_RULES,
                 "device classes, strict zones and a minimum number of copies");
     }
 }

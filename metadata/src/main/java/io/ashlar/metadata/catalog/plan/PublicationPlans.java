@@ -12,10 +12,10 @@ import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Publications.Publication;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
@@ -85,14 +85,14 @@ final class PublicationPlans {
             checkNvme(tables, leader);
         } else {
             SnapshotPlans.checkServers(
-                    tables, leader.reports(), ServerReport.PUBLICATIONS, "publications");
+                    tables, leader.reports(), Feature.PUBLICATIONS, "publications");
         }
         long rewriteChanges = tables.rewriteChanges().get(target.volume().id()).orElse(0L);
         if (NumberedSubsystems.isNeeded(now, rewriteChanges, c.node(), readOnly)) {
             SnapshotPlans.checkServers(
                     tables,
                     leader.reports(),
-                    ServerReport.NUMBERED_SUBSYSTEMS,
+                    Feature.NUMBERED_SUBSYSTEMS,
                     "a fence against the NVMe writes of ended publications");
             return target.changedTo(NumberedSubsystems.with(now, c.node(), shared));
         }
@@ -165,7 +165,7 @@ final class PublicationPlans {
 
     /** Any server may become the coordinator, which must fence the host's abandoned paths. */
     private static void checkNvme(TablesView tables, LeaderView leader) {
-        SnapshotPlans.checkServers(tables, leader.reports(), ServerReport.NVME, "NVMe");
+        SnapshotPlans.checkServers(tables, leader.reports(), Feature.NVME, "NVMe");
         if (tables.servers().rows().stream().allMatch(row -> row.nvme().isEmpty())) {
             throw new Refusal(
                     ErrorCode.CONFLICT,

@@ -12,10 +12,10 @@ import io.ashlar.metadata.catalog.rules.RewriteRule;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
@@ -84,8 +84,7 @@ final class RewritePlans {
                     "%d rewrites have not ended, which is the maximum: see 'ashlar rewrite list'"
                             .formatted(MAX_REWRITES));
         }
-        SnapshotPlans.checkServers(
-                tables, leader.reports(), ServerReport.PUBLICATIONS, "publications");
+        SnapshotPlans.checkServers(tables, leader.reports(), Feature.PUBLICATIONS, "publications");
     }
 
     private static void checkInterrupted(VolumeRow volume, RewriteRow row, long now) {
@@ -155,7 +154,7 @@ final class RewritePlans {
                 });
         if (!c.required().isEmpty()) {
             // A new leader knows the free space only once every live server has reported.
-            SnapshotPlans.checkServers(tables, leader.reports(), 0, "rewrites");
+            SnapshotPlans.checkServers(tables, leader.reports(), Feature.REWRITES, "rewrites");
             SpaceRule.shortage(tables, leader, volume, c.required())
                     .ifPresent(reason -> {
                         throw new Refusal(

@@ -10,8 +10,8 @@ import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.ScheduleRow;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
@@ -59,7 +59,7 @@ final class SchedulePlans {
         }
         Optional<ScheduleRow> before = sameVolumes(tables, c, volumes);
         checkKeep(tables, c, volumes, before);
-        SnapshotPlans.checkServers(tables, leader.reports(), ServerReport.SNAPSHOTS, "snapshots");
+        SnapshotPlans.checkServers(tables, leader.reports(), Feature.SNAPSHOTS, "snapshots");
         ScheduleRow row =
                 new ScheduleRow(
                         before.map(ScheduleRow::id).orElse(tables.cluster().next().nextVolume()),

@@ -16,6 +16,7 @@ import io.ashlar.metadata.catalog.rules.SnapshotGroups;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ExtentCut;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
@@ -97,7 +98,7 @@ public final class SnapshotPlans {
                                     List.of())
                             .withOrigin(volume.origin()));
         }
-        checkServers(tables, leader.reports(), ServerReport.SNAPSHOTS, "snapshots");
+        checkServers(tables, leader.reports(), Feature.SNAPSHOTS, "snapshots");
         return together && rows.size() > 1 ? grouped(rows) : rows;
     }
 
@@ -172,7 +173,7 @@ public final class SnapshotPlans {
      * volume, and one without the feature would lose the data that it does not understand.
      */
     static void checkServers(
-            TablesView tables, Map<ServerId, ServerReport> reports, int ability, String what) {
+            TablesView tables, Map<ServerId, ServerReport> reports, Feature feature, String what) {
         List<ServerId> alive =
                 tables.servers().rows().stream()
                         .filter(row -> row.state() == ServerState.ALIVE)
@@ -186,7 +187,7 @@ public final class SnapshotPlans {
                         "server '%s' has not yet reported whether it supports %s: try again in a moment"
                                 .formatted(server, what));
             }
-            if (report.abilities() < ability) {
+            if (!feature.supportedBy(report)) {
                 throw new Refusal(
                         ErrorCode.WRONG_VERSION,
                         "server '%s' runs a version without %s%s: upgrade it first"

@@ -19,9 +19,9 @@ import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Counters;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.Origin;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
@@ -71,7 +71,7 @@ final class VolumePlans {
         NamingPlans.checkLabels(c.labels());
         if (c.policy().key().isPresent()) {
             SnapshotPlans.checkServers(
-                    tables, leader.reports(), ServerReport.ENCRYPTION, "encrypted volumes");
+                    tables, leader.reports(), Feature.ENCRYPTION, "encrypted volumes");
             KeyHolders.checkAnyServerHas(tables, leader.reports(), c.policy().key().get());
         }
         if (c.policy().hasMirrorRules()) {

@@ -10,10 +10,9 @@ import io.ashlar.metadata.catalog.rules.KeyHolders;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.LeaseRule;
 import io.ashlar.metadata.catalog.rules.RecoveryRule;
-import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.CoordinatorChoice;
 import io.ashlar.metadata.model.ExtentRow;
-import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
@@ -139,10 +138,9 @@ public final class CoordinatorWork {
 
     /** Whether any server would trim a deleted volume, and the metadata peers can record that. */
     private static boolean canTrim(TablesView tables, LeaderView leader) {
-        return (tables.tally().level() >= Event.VolumeTrimmed.LEVEL
-                        || leader.peersBelow(Event.VolumeTrimmed.LEVEL).isEmpty())
-                && leader.reports().values().stream()
-                        .allMatch(report -> report.abilities() >= ServerReport.FLATTEN);
+        return (tables.tally().level() >= Feature.FLATTENING.peerLevel()
+                        || leader.peersBelow(Feature.FLATTENING.peerLevel()).isEmpty())
+                && leader.reports().values().stream().allMatch(Feature.FLATTENING::supportedBy);
     }
 
     /** A retiring mirror is resynced only while too few other mirrors are in sync. */

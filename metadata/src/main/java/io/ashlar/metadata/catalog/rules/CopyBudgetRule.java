@@ -2,6 +2,7 @@ package io.ashlar.metadata.catalog.rules;
 
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.ClusterSettings;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
@@ -48,6 +49,6 @@ public final class CopyBudgetRule {
     /** A server that has not reported yet, or whose release does not report it, may be copying. */
     private static boolean mayBeCopying(Map<ServerId, ServerReport> reports, ServerId server) {
         ServerReport report = reports.getOrDefault(server, ServerReport.NONE);
-        return report.abilities() < ServerReport.BALANCING || report.load().copying();
+        return !Feature.BALANCING.supportedBy(report) || report.load().copying();
     }
 }

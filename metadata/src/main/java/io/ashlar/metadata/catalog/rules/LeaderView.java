@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog.rules;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.Usage;
 import java.util.List;
@@ -33,7 +34,9 @@ public record LeaderView(
 
     /** Returns the metadata peers that have not reported at least this feature level. */
     public List<String> peersBelow(int level) {
-        return peers.stream().filter(peer -> levels.getOrDefault(peer, 1) < level).toList();
+        return peers.stream()
+                .filter(peer -> levels.getOrDefault(peer, Feature.ORIGINAL.peerLevel()) < level)
+                .toList();
     }
 
     /** Returns whether there are metadata peers, and all support this feature level. */

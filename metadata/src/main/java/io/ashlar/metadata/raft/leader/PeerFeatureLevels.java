@@ -2,6 +2,7 @@ package io.ashlar.metadata.raft.leader;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.Feature;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,6 +83,8 @@ public final class PeerFeatureLevels {
      * versions support.
      */
     public synchronized int of(HostPort member) {
-        return Optional.ofNullable(reports.get(member)).map(LastReport::level).orElse(1);
+        return Optional.ofNullable(reports.get(member))
+                .map(LastReport::level)
+                .orElse(Feature.ORIGINAL.peerLevel());
     }
 }

@@ -7,6 +7,7 @@ import io.ashlar.metadata.catalog.Planner;
 import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -50,14 +51,14 @@ record PlannedEntry(int asked, List<Optional<Proposals.Proposal>> plans, List<St
             long nanos) {
         int written = tables.tally().level();
         IntPredicate known = level -> written >= level || group.knows(level);
-        long at = known.test(Stamped.TIMED) ? millis : 0;
+        long at = known.test(Feature.TIMESTAMPS.peerLevel()) ? millis : 0;
         // A batched entry rules out a downgrade, because earlier versions halt at it. So lease
         // commands alone are not batched until the log already has entries of a recent feature
         // level.
         boolean mayBatch =
-                written >= Stamped.RENUMBERED
+                written >= Feature.RENUMBERING.peerLevel()
                         || commands.stream().allMatch(Command.CreateVolume.class::isInstance);
-        int budget = mayBatch && known.test(Stamped.BATCHED) ? MAX_EXTENTS : 1;
+        int budget = mayBatch && known.test(Feature.BATCHES.peerLevel()) ? MAX_EXTENTS : 1;
         List<Optional<Proposals.Proposal>> plans = new ArrayList<>();
         List<Stamped> events = new ArrayList<>();
         for (int i = 0; i < commands.size() && budget > 0; i++) {
@@ -68,7 +69,10 @@ record PlannedEntry(int asked, List<Optional<Proposals.Proposal>> plans, List<St
                     plans.add(Optional.of(proposal));
                     events.add(
                             Stamped.proposed(
-                                    event, at, proposal.late(), known.test(Stamped.RENUMBERED)));
+                                    event,
+                                    at,
+                                    proposal.late(),
+                                    known.test(Feature.RENUMBERING.peerLevel())));
                     budget -= weight(tables, event.unwrapped());
                 }
                 case Plan.Answered _ -> plans.add(Optional.empty());

@@ -1,0 +1,103 @@
+package io.ashlar.metadata.model;
+
+import io.ashlar.common.api.Internal;
+
+/**
+ * What a cluster can use only when its processes are recent enough. Metadata peers and servers each
+ * report a number, their feature level, and each level includes the lower ones. The two kinds of
+ * process count separately. The numbers are sent and stored, and never change.
+ */
+@Internal
+public enum Feature {
+    /** Volumes, leases, servers, in-sync sets, repairs and overrides. */
+    ORIGINAL(1, 0),
+    /** Removal of servers and devices. */
+    REMOVAL(2, 0),
+    /** Timestamps in the log, and with them cluster events. */
+    TIMESTAMPS(3, 0),
+    /** Snapshots, clones and snapshot schedules. */
+    SNAPSHOTS(4, 1),
+    /** Volumes that are restricted to their nodes. */
+    PUBLICATIONS(4, 2),
+    /** Changes of a volume's policy. */
+    POLICY_CHANGES(4, 0),
+    /** Events whose new ids are assigned when they are applied. */
+    RENUMBERING(5, 0),
+    /** Volumes that are created with I/O limits. */
+    INITIAL_LIMITS(5, 0),
+    /** Encrypted volumes. */
+    ENCRYPTION(5, 3),
+    /** Log entries with several events. */
+    BATCHES(6, 0),
+    /** Device classes, strict zones and a minimum number of copies. */
+    MIRROR_RULES(7, 4),
+    /** Reports of load, slow and draining devices, and moves of mirrors. */
+    BALANCING(7, 4),
+    /** Maintenance mode. */
+    MAINTENANCE(7, 4),
+    /** Flattening of clones on request, and trimming of deleted volumes. */
+    FLATTENING(7, 4),
+    /** Snapshots that outlive their volume. */
+    RETAINED_SNAPSHOTS(7, 0),
+    /** Snapshots of a volume that grew after they were planned. */
+    GROWN_SNAPSHOTS(7, 0),
+    /** Backup schedules, their runners, and records of backups. */
+    BACKUP_SCHEDULES(7, 0),
+    /** Marks on mirrors that were rolled back. */
+    ROLLBACK_DETECTION(7, 0),
+    /** NVMe addresses, and publications to NVMe hosts. */
+    NVME(8, 5),
+    /** Volumes with 4096-byte blocks. */
+    BLOCK_SIZES(8, 0),
+    /** API tokens. */
+    TOKENS(8, 0),
+    /** Labels of volumes. */
+    LABELS(8, 0),
+    /** Renaming of volumes. */
+    RENAMING(8, 5),
+    /** Rewrites and holds. */
+    REWRITES(9, 0),
+    /** NVMe subsystems whose NQN has a publication's number. */
+    NUMBERED_SUBSYSTEMS(9, 6);
+
+    private final int peerLevel;
+    private final int serverLevel;
+
+    Feature(int peerLevel, int serverLevel) {
+        this.peerLevel = peerLevel;
+        this.serverLevel = serverLevel;
+    }
+
+    /** Returns the level that a metadata peer needs to apply the feature's events. */
+    public int peerLevel() {
+        return peerLevel;
+    }
+
+    /** Returns the level that a server needs; 0 if the feature requires none. */
+    public int serverLevel() {
+        return serverLevel;
+    }
+
+    /** Whether the server that sent this report supports the feature. */
+    public boolean supportedBy(ServerReport report) {
+        return report.abilities() >= serverLevel;
+    }
+
+    /** Returns the level of this version's metadata peers. */
+    public static int latestPeerLevel() {
+        int level = 0;
+        for (Feature feature : values()) {
+            level = Math.max(level, feature.peerLevel);
+        }
+        return level;
+    }
+
+    /** Returns the level of this version's servers. */
+    public static int latestServerLevel() {
+        int level = 0;
+        for (Feature feature : values()) {
+            level = Math.max(level, feature.serverLevel);
+        }
+        return level;
+    }
+}
