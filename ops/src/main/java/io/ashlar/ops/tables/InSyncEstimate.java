@@ -14,9 +14,9 @@ import java.util.stream.Collectors;
 /**
  * Reconstructs an extent's in-sync set from the state stored on its mirrors.
  *
- * <p>A mirror records the in-sync set only when a coordinator starts to serve the extent in a new
- * epoch. Later changes to the set are not on the devices, so this class infers them from the last
- * write that each mirror has.
+ * <p>A mirror records the in-sync set when a coordinator starts to serve the extent in a new epoch,
+ * and when it joins the set. Other changes to the set are not on the devices, so this class infers
+ * them from the last write that each mirror has.
  *
  * <p>It considers only the mirrors that have accepted the last such epoch, because no other mirror
  * can have been in sync at the end. Mirrors apply writes in order and without gaps, so the mirror
@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
  * @param history the list of the extent's epochs, each with its first sequence number. A resync
  *     uses it to decide what to copy, so it is chosen to cover every block in which the other
  *     mirrors may differ.
- * @param before the in-sync set that was recorded when the last epoch started
+ * @param before the last in-sync set that a mirror has recorded
  * @param unsure whether a mirror outside {@code inSync} may have lost unflushed writes in a power
  *     cut. It may have had the only copy of those writes.
  * @param doubts the reasons why {@code inSync} may lack acknowledged writes; empty if there are
@@ -48,15 +48,18 @@ record InSyncEstimate(
     static InSyncEstimate of(List<MirrorWords> mirrors) {
         MirrorWords witness =
                 mirrors.stream()
-                        .max(Comparator.comparingLong(MirrorWords::activated))
+                        .max(
+                                Comparator.comparingLong(MirrorWords::activated)
+                                        .thenComparingLong(MirrorWords::setVersion))
                         .orElseThrow();
         long epoch = witness.activated();
         List<String> doubts = new ArrayList<>();
         missing(witness, mirrors).ifPresent(doubts::add);
+        List<MirrorWords> current =
+                mirrors.stream().filter(mirror -> mirror.activated() == epoch).toList();
         boolean split =
-                mirrors.stream()
-                        .filter(mirror -> mirror.activated() == epoch)
-                        .anyMatch(mirror -> !agree(mirror, witness));
+                current.stream()
+                        .anyMatch(one -> current.stream().anyMatch(other -> !agree(one, other)));
         if (split) {
             doubts.add("its mirrors disagree about the in-sync set of epoch %d".formatted(epoch));
         }
@@ -82,10 +85,13 @@ record InSyncEstimate(
                 doubts);
     }
 
+    /** In one epoch, only a mirror that joined other members can have a later set. */
     private static boolean agree(MirrorWords one, MirrorWords other) {
-        return one.setVersion() == other.setVersion()
-                && one.inSync().equals(other.inSync())
-                && one.history().equals(other.history());
+        MirrorWords later = one.setVersion() > other.setVersion() ? one : other;
+        return one.history().equals(other.history())
+                && (one.setVersion() == other.setVersion()
+                        ? one.inSync().equals(other.inSync())
+                        : later.inSync().size() > 1);
     }
 
     private static Optional<String> missing(MirrorWords witness, List<MirrorWords> mirrors) {

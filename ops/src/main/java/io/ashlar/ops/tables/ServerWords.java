@@ -60,11 +60,10 @@ public record ServerWords(
      * @param accepted the highest epoch that the mirror has accepted
      * @param suspect whether the mirror may have lost unflushed data
      * @param stale the number of blocks that an unfinished resync has yet to copy
-     * @param setVersion the version of the in-sync set when the extent was last activated with this
-     *     mirror
-     * @param inSync the in-sync set at the mirror's last activation; empty if the mirror never took
-     *     part in an activation
-     * @param history the extent's epochs up to the mirror's last activation
+     * @param setVersion the version of {@code inSync}
+     * @param inSync the in-sync set when the mirror last took part in an activation or joined the
+     *     set; empty if it never did
+     * @param history the extent's epochs up to that time
      * @param key the encryption key, as {@link WrappedKey#toString} writes it; empty if unencrypted
      * @param lineage the record of whether the volume is a clone, as a list of one element; empty
      *     if the mirror's label has no such record

@@ -48,6 +48,7 @@ class InSyncEstimateTest {
                 extent.step();
             }
             InSyncEstimate estimate = judge(extent);
+            assertFalse(estimate.doubts().toString().contains("disagree"), "seed " + seed);
             if (!estimate.doubts().isEmpty()) {
                 continue;
             }

@@ -142,12 +142,16 @@ final class ModelExtent {
         boolean hasty = chance(8); // interrupted before all mirrors have recorded it
         for (Copy copy : kept) {
             if (!hasty || chance(2)) {
-                copy.toldVersion = setVersion;
-                copy.toldInSync = inSync.stream().sorted().toList();
-                copy.toldHistory = List.copyOf(history);
+                tell(copy);
             }
         }
         active = !hasty;
+    }
+
+    private void tell(Copy copy) {
+        copy.toldVersion = setVersion;
+        copy.toldInSync = inSync.stream().sorted().toList();
+        copy.toldHistory = List.copyOf(history);
     }
 
     private void leave() {
@@ -207,6 +211,11 @@ final class ModelExtent {
                 copy.stale = false;
                 inSync.add(copy.id);
                 setVersion++;
+                if (!chance(4)) {
+                    tell(
+                            copy); // unless the message is lost, or the coordinator is of an
+                                   // earlier release
+                }
                 return;
             }
         }
