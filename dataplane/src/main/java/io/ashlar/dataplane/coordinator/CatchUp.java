@@ -21,15 +21,17 @@ final class CatchUp {
 
     private Start first = new Start(0, new BlockSet());
     private Start last = first;
+    private boolean started;
     private OptionalLong firstLostAt = OptionalLong.empty();
 
     /**
-     * Records the start of a resync. It begins a new catch-up if the mirror was complete, or has
-     * lost writes since the first one.
+     * Records the start of a resync. It begins a new catch-up if it is the first, or the mirror was
+     * complete or has lost writes since the first one.
      */
     void resyncStarts(long shared, BlockSet stale) {
         last = new Start(shared, new BlockSet(stale));
-        if (stale.isEmpty() || shared < first.shared) {
+        if (!started || stale.isEmpty() || shared < first.shared) {
+            started = true;
             first = last;
             firstLostAt = OptionalLong.empty();
         }

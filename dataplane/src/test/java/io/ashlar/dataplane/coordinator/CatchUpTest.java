@@ -51,4 +51,14 @@ final class CatchUpTest {
         catchUp.resyncStarts(9, COMPLETE);
         assertEquals(0, catchUp.lostFor(200));
     }
+
+    @Test
+    void aCatchUpThatBeganUnderAnotherCoordinatorIsRememberedToo() {
+        catchUp.resyncStarts(8, stale);
+        stale.add(new BlockRange(6, 1));
+        catchUp.resyncStarts(20, stale);
+
+        assertTrue(catchUp.shares(6, 8));
+        assertFalse(catchUp.shares(7, 8));
+    }
 }
