@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -132,7 +133,10 @@ final class GarbageCollection {
             free(placed);
         }
         // Last, so that the next run gets the same changes again after a failure.
-        snapshotsEnded = placed.snapshotsEnded();
+        // A full listing may free no snapshot, so it does not replace the next incremental one.
+        if (query.incremental() || snapshotsEnded < 0) {
+            snapshotsEnded = placed.snapshotsEnded();
+        }
         mirrorsGone = placed.mirrorsGone();
         return Optional.of(placed);
     }
@@ -151,47 +155,68 @@ final class GarbageCollection {
         if (!coversAllDevices()) {
             unlisted.forEach(mirror -> unlistedAtStart.add(mirror.mirror()));
         }
-        List<HostedMirror> clones =
-                hosted.values().stream()
-                        .filter(mirror -> mirror.content() == MirrorContent.INHERITING)
-                        .toList();
+        Needs needs = needs(hosted, unlisted);
         // A machine that is restored with its memory continues here, after the last check.
-        if (!unlisted.isEmpty()
-                || new NeededParents(clones, hosted.values()).anyRemovedIn(placed)) {
+        if (!unlisted.stream().allMatch(needs::keeps) || needs.otherParents.anyRemovedIn(placed)) {
             rollbacks.repeat();
+            needs = needs(hosted, unlisted);
         }
-        Set<MirrorId> needed = needed(unlisted);
-        List<MirrorId> unavailable = candidates.list();
-        NeededParents parents =
-                new NeededParents(
-                        clones.stream()
-                                .filter(clone ->
-                                        needed.contains(clone.id())
-                                                || unavailable.contains(clone.id()))
-                                .toList(),
-                        hosted.values());
-        // A mirror on a missing disk may inherit from anything that was removed before the start.
-        boolean parentsUnknown = !hosted.keySet().containsAll(unavailable);
         List<UnlistedMirror> undecided = new ArrayList<>();
         for (UnlistedMirror mirror : unlisted) {
-            if (needed.contains(mirror.mirror())) {
-                if (!relist(mirror)) {
-                    undecided.add(mirror);
-                }
-            } else if (parents.has(mirror.volume())
-                    || (parentsUnknown && unlistedAtStart.contains(mirror.mirror()))) {
-                undecided.add(mirror);
-            } else {
+            if (!needs.keeps(mirror)) {
                 drop(mirror);
+            } else if (!needs.mirrors.contains(mirror.mirror()) || !relist(mirror)) {
+                undecided.add(mirror);
             }
         }
         kept = undecided;
-        if (placed.knownSnapshots().any() && !parentsUnknown) {
-            mirrors.keepSnapshots(listed, parents.addedTo(placed));
+        if (placed.knownSnapshots().any() && !needs.parentsUnknown) {
+            mirrors.keepSnapshots(listed, needs.parents.addedTo(placed));
         }
         if (!placed.ended().isEmpty()) {
-            mirrors.dropSnapshots(parents.removedFrom(placed.ended()));
+            mirrors.dropSnapshots(needs.parents.removedFrom(placed.ended()));
         }
+    }
+
+    /**
+     * What a recovery may need.
+     *
+     * @param mirrors the unlisted mirrors that the tables should list again
+     * @param parents the parents of those, and of the mirrors of unavailable extents
+     * @param otherParents the parents of all other clones on this server
+     * @param parentsUnknown whether a mirror of an unavailable extent is on no open device
+     * @param possibleParents the unlisted mirrors from which such a mirror may inherit
+     */
+    private record Needs(
+            Set<MirrorId> mirrors,
+            NeededParents parents,
+            NeededParents otherParents,
+            boolean parentsUnknown,
+            Set<MirrorId> possibleParents) {
+        boolean keeps(UnlistedMirror mirror) {
+            return mirrors.contains(mirror.mirror())
+                    || parents.has(mirror.volume())
+                    || possibleParents.contains(mirror.mirror());
+        }
+    }
+
+    private Needs needs(Map<MirrorId, HostedMirror> hosted, List<UnlistedMirror> unlisted) {
+        Set<MirrorId> needed = needed(unlisted);
+        Set<MirrorId> unavailable = Set.copyOf(candidates.list());
+        Map<Boolean, List<HostedMirror>> clones =
+                hosted.values().stream()
+                        .filter(mirror -> mirror.content() == MirrorContent.INHERITING)
+                        .collect(
+                                Collectors.partitioningBy(clone ->
+                                        needed.contains(clone.id())
+                                                || unavailable.contains(clone.id())));
+        boolean parentsUnknown = !hosted.keySet().containsAll(unavailable);
+        return new Needs(
+                needed,
+                new NeededParents(clones.getOrDefault(true, List.of()), hosted.values()),
+                new NeededParents(clones.getOrDefault(false, List.of()), hosted.values()),
+                parentsUnknown,
+                parentsUnknown ? Set.copyOf(unlistedAtStart) : Set.of());
     }
 
     private static UnlistedMirror unlisted(HostedMirror mirror) {

@@ -3,6 +3,7 @@ package io.ashlar.dataplane.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
@@ -84,9 +85,9 @@ final class GarbageCollectionTest {
                                 KnownIds.below(10),
                                 Map.of(),
                                 q.incremental() ? KnownIds.NONE : KnownIds.below(10),
+                                ended.size(),
                                 0,
-                                0,
-                                ended);
+                                q.incremental() && q.snapshotsEnded() == 0 ? ended : Map.of());
                 case Query.ListOverrideCandidates _ -> new Answer.Mirrors(unavailable);
                 case Query.SelectNeededMirrors _ -> new Answer.Mirrors(List.copyOf(needed));
                 default -> throw new AssertionError(query);
@@ -194,6 +195,20 @@ final class GarbageCollectionTest {
     }
 
     @Test
+    void freesASnapshotThatIsDeletedWhileADiskIsMissing() {
+        server.host(OF_PARENT, true);
+        server.unavailable.add(OF_CLONE.id());
+        garbage.run();
+        server.ended = Map.of(PARENT, Set.of(GOLDEN));
+
+        server.devices = List.of(DEVICE, new DeviceId(new UUID(5, 6))); // causes a full listing
+        garbage.run();
+        garbage.run();
+
+        assertFalse(server.hasGolden);
+    }
+
+    @Test
     void keepsOnlyWhatWasRemovedBeforeTheStartUntilTheMissingDiskOpens() {
         server.host(OF_PARENT, false);
         server.host(OTHER, true);
@@ -201,6 +216,9 @@ final class GarbageCollectionTest {
         garbage.run();
         server.listed.remove(OTHER.id());
         garbage.run();
+        server.check = () -> fail("nothing is deleted, so no check is due");
+        garbage.run();
+        server.check = () -> {};
         assertEquals(Set.of(OF_PARENT.id()), server.hosted.keySet());
 
         server.devices = List.of(DEVICE, new DeviceId(new UUID(5, 6)));
