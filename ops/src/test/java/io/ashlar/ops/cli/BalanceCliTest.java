@@ -98,13 +98,15 @@ class BalanceCliTest {
         String group = "127.0.0.1:" + peer.getLocalPort();
         StringWriter printed = new StringWriter();
         PrintWriter both = new PrintWriter(printed, true);
+        String[] words = command.split(" ", -1);
         int code =
                 Ashlar.commandLine(
                                 (_, _) -> catalog,
                                 Map.of(Session.GROUP_VARIABLE, group),
                                 both,
-                                both)
-                        .execute(command.split(" ", -1));
+                                both,
+                                words)
+                        .execute(words);
         out = printed.toString();
         return code;
     }

@@ -83,7 +83,8 @@ class CliTest {
                                 },
                                 environment,
                                 new PrintWriter(printed, true),
-                                new PrintWriter(complained, true))
+                                new PrintWriter(complained, true),
+                                args)
                         .execute(args);
         out = printed.toString();
         err = complained.toString();

@@ -129,7 +129,8 @@ class DeviceCliTest {
                                 },
                                 Map.of(),
                                 new PrintWriter(printed, true),
-                                new PrintWriter(complained, true))
+                                new PrintWriter(complained, true),
+                                args)
                         .execute(args);
         out = printed.toString();
         err = complained.toString();

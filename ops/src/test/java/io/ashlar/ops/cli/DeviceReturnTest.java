@@ -59,13 +59,15 @@ class DeviceReturnTest {
     private int adopt(Path disk) {
         StringWriter out = new StringWriter();
         PrintWriter to = new PrintWriter(out, true);
+        String[] words = {"device", "adopt", disk.toString(), "--dir", server.toString()};
         int code =
                 Ashlar.commandLine(
                                 (group, tls) -> catalog,
                                 Map.of(Session.GROUP_VARIABLE, "127.0.0.1:6001"),
                                 to,
-                                to)
-                        .execute("device", "adopt", disk.toString(), "--dir", server.toString());
+                                to,
+                                words)
+                        .execute(words);
         printed = out.toString();
         return code;
     }

@@ -113,13 +113,15 @@ class NvmeCliTest implements MetadataClient {
     private int run(String line) {
         StringWriter printed = new StringWriter();
         StringWriter errors = new StringWriter();
+        String[] words = line.split(" ");
         int code =
                 Ashlar.commandLine(
                                 (_, _) -> this,
                                 Map.of(Session.GROUP_VARIABLE, "127.0.0.1:6001"),
                                 new PrintWriter(printed, true),
-                                new PrintWriter(errors, true))
-                        .execute(line.split(" "));
+                                new PrintWriter(errors, true),
+                                words)
+                        .execute(words);
         out = printed.toString();
         err = errors.toString();
         return code;

@@ -120,7 +120,8 @@ class PagesTest {
                                 _ -> new HashSet<>())
                         .addAll(groups(HEADING, text)));
         for (Path source : files(".java")) {
-            String text = Files.readString(source).replaceAll("\\s+\\*?\\s*", " ");
+            String content = Files.readString(source);
+            String text = content.contains(".md,") ? content.replaceAll("\\s+\\*?\\s*", " ") : "";
             REFERENCE
                     .matcher(text)
                     .results()
@@ -167,6 +168,7 @@ class PagesTest {
     /** Commands in code blocks are complete, so the real parser must accept them. */
     @Test
     void commandsInBlocksParse() {
+        CommandLine ashlar = OptionsPage.ashlar();
         List<String> understood = new ArrayList<>();
         pages.forEach((page, text) ->
                 groups(BLOCK, text).stream()
@@ -175,7 +177,7 @@ class PagesTest {
                         .forEach(words -> {
                             try {
                                 String[] arguments = arguments(words);
-                                OptionsPage.ashlar(arguments).parseArgs(arguments);
+                                ashlar.parseArgs(arguments);
                                 understood.add(words);
                             } catch (CommandLine.ParameterException e) {
                                 wrong.add(ROOT.relativize(page) + ": " + e.getMessage());
@@ -208,7 +210,7 @@ class PagesTest {
         eachLineOfCode((page, line) -> {
             if (line.startsWith("--") || line.startsWith("ops/")) {
                 for (String option : groups(OPTION, line)) {
-                    if (!known.toString().contains(option)) {
+                    if (known.indexOf(option) < 0) {
                         wrong.add(ROOT.relativize(page) + ": " + option);
                     }
                 }

@@ -160,7 +160,8 @@ class SnapshotCliTest implements MetadataClient {
                                 (_, _) -> this,
                                 Map.of(Session.GROUP_VARIABLE, "127.0.0.1:6001"),
                                 new PrintWriter(printed, true),
-                                new PrintWriter(complained, true))
+                                new PrintWriter(complained, true),
+                                args)
                         .execute(args);
         out = printed.toString();
         err = complained.toString();

@@ -69,13 +69,15 @@ class TokenAndNameCliTest {
     private int run(String line) {
         StringWriter printed = new StringWriter();
         StringWriter errors = new StringWriter();
+        String[] words = line.split(" ");
         int code =
                 Ashlar.commandLine(
                                 (_, _) -> catalog,
                                 Map.of(Session.GROUP_VARIABLE, "127.0.0.1:6001"),
                                 new PrintWriter(printed, true),
-                                new PrintWriter(errors, true))
-                        .execute(line.split(" "));
+                                new PrintWriter(errors, true),
+                                words)
+                        .execute(words);
         out = printed.toString();
         err = errors.toString();
         return code;

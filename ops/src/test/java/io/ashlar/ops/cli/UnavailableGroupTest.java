@@ -97,6 +97,7 @@ class UnavailableGroupTest {
     /** Runs a command that must fail, and returns its one line of output. */
     private static String ask(String command, HostPort peer) {
         StringWriter output = new StringWriter();
+        String[] words = command.split(" ");
         int code =
                 assertTimeoutPreemptively(
                         Duration.ofMinutes(1), // on a busy machine
@@ -105,8 +106,9 @@ class UnavailableGroupTest {
                                                 (_, _) -> new HangingClient(),
                                                 Map.of(Session.GROUP_VARIABLE, peer.toString()),
                                                 new PrintWriter(output, true),
-                                                new PrintWriter(output, true))
-                                        .execute(command.split(" ")));
+                                                new PrintWriter(output, true),
+                                                words)
+                                        .execute(words));
         assertEquals(1, code);
         assertEquals(1, output.toString().lines().count(), output.toString());
         return output.toString();
