@@ -60,7 +60,13 @@ class TlsFilesTest {
                 new ProcessBuilder(
                                 Path.of(System.getProperty("java.home"), "bin", "keytool")
                                         .toString(),
+                                "-J-XX:TieredStopAtLevel=1",
+                                "-J-XX:+UseSerialGC",
                                 "-genkeypair",
+                                "-storetype",
+                                "JKS", // PKCS12 spends most of the time on deriving keys
+                                "-keypass",
+                                new String(PASSWORD),
                                 "-keyalg",
                                 algorithm,
                                 "-dname",
@@ -77,7 +83,7 @@ class TlsFilesTest {
                         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                         .start();
         assertEquals(0, keytool.waitFor());
-        KeyStore keys = KeyStore.getInstance("PKCS12");
+        KeyStore keys = KeyStore.getInstance("JKS");
         try (InputStream in = Files.newInputStream(store)) {
             keys.load(in, PASSWORD);
         }

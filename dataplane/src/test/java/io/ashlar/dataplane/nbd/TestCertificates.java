@@ -12,6 +12,8 @@ import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * A key and its self-signed certificate, made by the JDK's keytool. Ed25519, because gnutls 3.7
@@ -20,6 +22,9 @@ import java.util.Base64;
 public record TestCertificates(PrivateKey key, X509Certificate certificate) {
 
     private static final String PASSWORD = "changeit";
+
+    /** Starting keytool is slow, so each name and algorithm has one certificate in a JVM. */
+    private static final Map<String, TestCertificates> MADE = new HashMap<>();
 
     /** Makes one with this common name, for {@code localhost}. */
     static TestCertificates make(Path scratch, String name)
@@ -33,9 +38,19 @@ public record TestCertificates(PrivateKey key, X509Certificate certificate) {
         return make(scratch, name, "EC");
     }
 
-    private static TestCertificates make(Path scratch, String name, String algorithm)
+    private static synchronized TestCertificates make(Path scratch, String name, String algorithm)
             throws IOException, InterruptedException, GeneralSecurityException {
-        Path store = scratch.resolve(name + ".p12");
+        TestCertificates known = MADE.get(algorithm + " " + name);
+        if (known == null) {
+            known = generate(scratch, name, algorithm);
+            MADE.put(algorithm + " " + name, known);
+        }
+        return known;
+    }
+
+    private static TestCertificates generate(Path scratch, String name, String algorithm)
+            throws IOException, InterruptedException, GeneralSecurityException {
+        Path store = scratch.resolve(name + ".jks");
         Path keytool = Path.of(System.getProperty("java.home"), "bin", "keytool");
         Process process =
                 new ProcessBuilder(
@@ -54,7 +69,9 @@ public record TestCertificates(PrivateKey key, X509Certificate certificate) {
                                 "-alias",
                                 "it",
                                 "-storetype",
-                                "PKCS12",
+                                "JKS", // PKCS12 spends most of the time on deriving keys
+                                "-keypass",
+                                PASSWORD,
                                 "-storepass",
                                 PASSWORD,
                                 "-keystore",
@@ -65,7 +82,7 @@ public record TestCertificates(PrivateKey key, X509Certificate certificate) {
         if (process.waitFor() != 0) {
             throw new IOException("keytool failed");
         }
-        KeyStore keys = KeyStore.getInstance("PKCS12");
+        KeyStore keys = KeyStore.getInstance("JKS");
         try (InputStream in = Files.newInputStream(store)) {
             keys.load(in, PASSWORD.toCharArray());
         }
