@@ -7,7 +7,9 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
+import io.ashlar.dataplane.store.StoreArrows;
 
 /** Enforces the dependency rules between packages, and that the state machines stay pure. */
 @AnalyzeClasses(
@@ -181,4 +183,6 @@ final class ArrowsTest {
     @ArchTest
     static final ArchRule PACKAGES_ARE_FREE_OF_CYCLES =
             slices().matching(ROOT + "(**)").should().beFreeOfCycles();
+
+    @ArchTest static final ArchTests STORE = ArchTests.in(StoreArrows.class);
 }

@@ -8,7 +8,10 @@ import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
+import io.ashlar.metadata.catalog.CatalogArrows;
+import io.ashlar.metadata.raft.RaftArrows;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Random;
@@ -134,4 +137,8 @@ class ArrowsTest {
     @ArchTest
     static final ArchRule noPackagesFormACircle =
             slices().matching("io.ashlar.metadata.(**)").should().beFreeOfCycles();
+
+    @ArchTest static final ArchTests catalog = ArchTests.in(CatalogArrows.class);
+
+    @ArchTest static final ArchTests raft = ArchTests.in(RaftArrows.class);
 }

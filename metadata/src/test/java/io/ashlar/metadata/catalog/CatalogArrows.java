@@ -2,14 +2,12 @@ package io.ashlar.metadata.catalog;
 
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 
-import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
-import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 /** Enforces the dependency order of the catalog's subpackages. */
-@AnalyzeClasses(packages = "io.ashlar.metadata.catalog", importOptions = DoNotIncludeTests.class)
-class CatalogArrowsTest {
+public final class CatalogArrows {
+    private CatalogArrows() {}
 
     @ArchTest
     static final ArchRule subpackagesDependOnlyOnRules =

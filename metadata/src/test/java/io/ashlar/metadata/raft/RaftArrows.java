@@ -2,16 +2,14 @@ package io.ashlar.metadata.raft;
 
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 
-import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
-import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 /** Checks the dependencies between this package and its subpackages. */
-@AnalyzeClasses(packages = RaftArrowsTest.ROOT, importOptions = DoNotIncludeTests.class)
-class RaftArrowsTest {
+public final class RaftArrows {
+    private RaftArrows() {}
 
-    static final String ROOT = "io.ashlar.metadata.raft";
+    private static final String ROOT = "io.ashlar.metadata.raft";
 
     @ArchTest
     static final ArchRule subpackagesDependOnlyOnLowerOnes =

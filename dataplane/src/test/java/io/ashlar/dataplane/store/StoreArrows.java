@@ -3,17 +3,13 @@ package io.ashlar.dataplane.store;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.List;
 
 /** Enforces the order of the log store's packages, and that only the store uses them. */
-@AnalyzeClasses(
-        packages = "io.ashlar.dataplane",
-        importOptions = ImportOption.DoNotIncludeTests.class)
-final class StoreArrowsTest {
+public final class StoreArrows {
+    private StoreArrows() {}
 
     private static final String LOG = "io.ashlar.dataplane.store.log";
 
