@@ -16,7 +16,6 @@ import io.ashlar.metadata.model.VolumePolicy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
@@ -34,9 +33,7 @@ final class DamagedParentTest {
 
     @Test
     void aReadOfTheCloneRepairsItThoughTheScrubIsOff(@TempDir Path directory) throws Exception {
-        ServerConfig.Scrub off = new ServerConfig.Scrub(0, Duration.ofHours(1));
-        try (TestCluster cluster =
-                new TestCluster(directory, usual -> TestCluster.withScrub(usual, off))) {
+        try (TestCluster cluster = new TestCluster(directory)) {
             byte[] block = new byte[Blocks.SIZE];
             new Random(1).nextBytes(block);
             cloneAndDelete(cluster, block);

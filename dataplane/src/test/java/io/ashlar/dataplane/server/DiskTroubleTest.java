@@ -34,7 +34,7 @@ class DiskTroubleTest {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = new TestCluster(directory);
+        cluster = new TestCluster(directory, TestCluster::withScrub);
     }
 
     @AfterAll

@@ -39,6 +39,7 @@ class OutgrownDeviceTest {
     void theBalancerSpreadsAThinVolumeBeforeItsDeviceIsFull() throws Exception {
         try (TestCluster cluster =
                 new TestCluster(directory, usual -> TestCluster.withDevice(usual, 128L * MIB))) {
+            cluster.balance(true);
             drainOthers(cluster, true);
             assertInstanceOf(
                     Answer.Volume.class,

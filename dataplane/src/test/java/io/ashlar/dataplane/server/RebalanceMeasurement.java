@@ -67,6 +67,7 @@ final class RebalanceMeasurement {
     private void addAFourthServer(Path directory) throws Exception {
         try (TestCluster cluster =
                 new TestCluster(directory, usual -> TestCluster.withDevice(usual, DEVICE))) {
+            cluster.balance(true);
             cluster.client()
                     .submit(
                             new Command.Configure(

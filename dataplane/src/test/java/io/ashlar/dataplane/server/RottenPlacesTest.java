@@ -81,8 +81,6 @@ class RottenPlacesTest {
     @BeforeAll
     static void damageAndReturn() throws Exception {
         cluster = new TestCluster(directory, RottenPlacesTest::setUp);
-        // The tests check which mirrors a repair has moved, so the balancer must move none.
-        assertEquals(new Answer.Done(), cluster.client().submit(new Command.SwitchBalancer(false)));
         for (Damage damage : Damage.values()) {
             cluster.createVolume(volume(damage), (long) PAGES * PAGE);
             write(damage);

@@ -1,5 +1,7 @@
 package io.ashlar.dataplane.server;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
@@ -38,11 +40,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A metadata peer and three storage servers in this process. Groups of three are tested in their
- * own module, and over processes.
+ * own module, and over processes. The scrub and the balancer run only on request, because they
+ * change files and move mirrors under a test.
  */
 final class TestCluster implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(TestCluster.class);
+
+    private static final ServerConfig.Scrub NO_SCRUB =
+            new ServerConfig.Scrub(0, Duration.ofHours(1));
 
     private final Path directory;
     private final String metadata;
@@ -76,9 +82,14 @@ final class TestCluster implements AutoCloseable {
         client = new Patient(RaftMetadataClient.connect(metadata));
         parts.push(client);
         awaitGroup();
+        balance(false);
         for (int i = 1; i <= 3; i++) {
             start("server-" + i);
         }
+    }
+
+    void balance(boolean on) {
+        assertEquals(new Answer.Done(), client.submit(new Command.SwitchBalancer(on)));
     }
 
     /** A client that retries commands refused as {@code UNAVAILABLE}, as real callers must. */
@@ -153,7 +164,7 @@ final class TestCluster implements AutoCloseable {
                 1,
                 Timing.DEFAULT,
                 ServerConfig.DEFAULT_RESYNC,
-                new ServerConfig.Scrub(64L << 20, Duration.ofMillis(100)),
+                NO_SCRUB,
                 Security.NONE,
                 ServerConfig.DEFAULT_MAP);
     }
@@ -303,7 +314,9 @@ final class TestCluster implements AutoCloseable {
         return with(usual, usual.directWrites(), usual.inlineIo(), delay, usual.scrub());
     }
 
-    static ServerConfig withScrub(ServerConfig usual, ServerConfig.Scrub scrub) {
+    /** Returns the same configuration with a scrub that runs continuously. */
+    static ServerConfig withScrub(ServerConfig usual) {
+        ServerConfig.Scrub scrub = new ServerConfig.Scrub(64L << 20, Duration.ofMillis(100));
         return with(usual, usual.directWrites(), usual.inlineIo(), usual.leaseFollowDelay(), scrub);
     }
 
@@ -335,7 +348,7 @@ final class TestCluster implements AutoCloseable {
                 leaseFollowDelay);
     }
 
-    /** Returns the same configuration with a device of this size, and a scrub that rarely runs. */
+    /** Returns the same configuration with a device of this size. */
     static ServerConfig withDevice(ServerConfig usual, long bytes) {
         return new ServerConfig(
                 usual.server(),
@@ -352,7 +365,7 @@ final class TestCluster implements AutoCloseable {
                 usual.shards(),
                 usual.timing(),
                 usual.resyncBytesPerSecond(),
-                new ServerConfig.Scrub(16L << 20, Duration.ofHours(1)),
+                usual.scrub(),
                 usual.security(),
                 usual.mapBytes());
     }
