@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.SnapshotId;
+import io.ashlar.metadata.Seeds;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.event.Event;
@@ -30,7 +31,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Random histories of jobs. Runners freeze and return with old epochs, leaders change, volumes and
@@ -54,7 +54,7 @@ class JobLawsTest {
     private int fenced;
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
+    @Seeds({1, 2, 3, 4})
     void snapshotsExistOnlyDuringRunsAndEveryJobSucceedsOnceFaultsEnd(long seed) {
         random = new Random(seed);
         Applier.apply(tables, new Event.ClusterFormed(Cluster.ID));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.DeviceId;
+import io.ashlar.metadata.Seeds;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.table.MemoryTables;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tables can be rebuilt from the list of their rows, but only from a complete list. */
 class TableCopyTest {
@@ -50,7 +50,7 @@ class TableCopyTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {61, 62, 63, 64})
+    @Seeds({61, 62, 63, 64})
     void whatFollowsFromTheRowsIsMadeAnew(long seed) {
         MemoryTables tables = new MemoryTables();
         Drawn.run(tables, seed, 2500);

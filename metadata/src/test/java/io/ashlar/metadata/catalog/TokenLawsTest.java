@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.Seeds;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
@@ -24,7 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the invariants of tokens and names over random commands, some of them applied late. */
 class TokenLawsTest {
@@ -35,7 +35,7 @@ class TokenLawsTest {
     private final Set<TokenKey> succeeded = new HashSet<>();
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @Seeds({1, 2, 3})
     void quotasPrefixesKeysAndNamesHoldInMemoryAndOnDisk(long seed, @TempDir Path directory) {
         Drawn drawn = new Drawn(tables, seed);
         List<Stamped> log =

@@ -26,10 +26,12 @@ import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A leader that has lost its majority answers no read. */
+@Tag("long")
 class DeposedLeaderTest {
 
     private static final String APPEND = "RaftServerImpl.appendEntries";

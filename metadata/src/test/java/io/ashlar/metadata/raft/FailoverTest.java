@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a group whose peers stop and restart. */
+@Tag("long")
 class FailoverTest {
 
     private static void registerServers(RaftMetadataClient client) {
@@ -102,7 +103,6 @@ class FailoverTest {
     }
 
     @Test
-    @Tag("long")
     void aPeerThatWasAwayTooLongReceivesASnapshot(@TempDir Path directory) {
         try (TestGroup group =
                         new TestGroup(

@@ -34,12 +34,14 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests streamed heartbeats, and when they fall back to Ratis' client. */
 @Timeout(120)
+@Tag("long")
 final class HeartbeatSenderTest {
     private static final Query.Heartbeat BEAT = new Query.Heartbeat(server(1), 1);
     private static final Duration LONG = Duration.ofSeconds(30);

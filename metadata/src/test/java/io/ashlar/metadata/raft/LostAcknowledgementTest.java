@@ -23,10 +23,12 @@ import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The connection breaks after a follower has received an entry, and before it replies. */
+@Tag("long")
 class LostAcknowledgementTest {
 
     private static final String BEFORE_APPEND = "RaftServerImpl.appendEntries";

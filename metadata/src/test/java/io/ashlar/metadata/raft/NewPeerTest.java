@@ -32,10 +32,12 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.TimeDuration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A new peer becomes a member only after it has caught up. */
+@Tag("long")
 class NewPeerTest {
 
     /** A transport whose leader runs out of memory whenever it should send a snapshot. */

@@ -14,10 +14,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A peer's name resolves to an address that has passed to a peer of another cluster. */
+@Tag("long")
 class ReusedAddressTest {
 
     private final int port = TestGroup.freePorts(1).getFirst();

@@ -16,10 +16,12 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Opens a log whose last write was torn by a power cut or a kill. */
+@Tag("long")
 class TornLogTest {
 
     private Path directory = Path.of("d");

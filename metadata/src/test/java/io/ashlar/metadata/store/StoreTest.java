@@ -10,6 +10,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.Seeds;
 import io.ashlar.metadata.catalog.Chronicle;
 import io.ashlar.metadata.catalog.Cluster;
 import io.ashlar.metadata.catalog.Drawn;
@@ -39,7 +40,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
@@ -62,7 +62,7 @@ class StoreTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @Seeds({1, 2, 3})
     void holdsWhatMemoryHoldsOverAnySplitByCheckpoints(long seed, @TempDir Path directory) {
         List<Event> log = Drawn.run(new MemoryTables(), seed, 3000);
         MemoryTables memory = new MemoryTables();
@@ -88,7 +88,7 @@ class StoreTest {
 
     /** The events of one entry share caches of decoded rows. */
     @ParameterizedTest
-    @ValueSource(longs = {4, 5})
+    @Seeds({4, 5})
     void anEventSeesTheChangesOfEarlierEventsInItsEntry(long seed, @TempDir Path directory) {
         List<Stamped> log =
                 Drawn.run(new MemoryTables(), seed, 2000).stream()
@@ -324,7 +324,7 @@ class StoreTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {4, 5})
+    @Seeds({4, 5})
     void holdsTheReplayOfTheEventsHoweverTheyAreBatched(long seed, @TempDir Path directory) {
         List<Stamped> log =
                 Drawn.run(new MemoryTables(), seed, 2000).stream()

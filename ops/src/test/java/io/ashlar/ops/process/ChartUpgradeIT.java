@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests the chart's checks against a running release, with the real {@code helm} and a fake API
  * server. The release has one metadata peer and five servers, all ready, a master key, and no TLS.
  */
+@Tag("long")
 class ChartUpgradeIT {
 
     private static final Path HELM = Path.of("target", "kubernetes-tools", "bin", "helm");

@@ -12,13 +12,15 @@ import org.junit.jupiter.api.Test;
 
 /** Runs {@code ops/bench/soak} briefly. Memory is not checked, because heaps are still growing. */
 @Tag("long")
+@Tag("full")
 class SoakIT {
     @Test
     void eightClientsReadBackWhatTheyWrote() {
         Program.require("fio", "fio");
         String script = Path.of("bench", "soak").toAbsolutePath().toString();
-        String minutes = "--minutes=" + TestForm.choose(0.5, 2.0);
-        try (Program soak = Program.start(List.of(script, minutes, "--size-mib=64", "--json"))) {
+
+        try (Program soak =
+                Program.start(List.of(script, "--minutes=2", "--size-mib=64", "--json"))) {
             JsonNode loads = LocalCluster.json(soak.end(Duration.ofMinutes(5))).get("loads");
 
             assertEquals(8, loads.size());
