@@ -12,6 +12,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.raft.RaftMetadataClient;
 import io.ashlar.ops.attach.BulkClient;
@@ -78,15 +79,7 @@ final class LocalCluster implements AutoCloseable {
      * has three servers, and one metadata peer in the short form or three in the full form.
      */
     static LocalCluster start(String name, String... options) {
-        LocalCluster cluster =
-                start(OPS, name, Stream.concat(Stream.of(DEFAULT_PEERS), Stream.of(options)));
-        try {
-            cluster.peerProcesses().forEach(cluster::awaitJoined);
-        } catch (AssertionError e) {
-            cluster.close();
-            throw e;
-        }
-        return cluster;
+        return start(OPS, name, Stream.concat(Stream.of(DEFAULT_PEERS), Stream.of(options)));
     }
 
     /** Starts three peers and three servers of another build, given its {@code ops} directory. */
@@ -102,17 +95,6 @@ final class LocalCluster implements AutoCloseable {
                 Stream.concat(Stream.of("start", "--device-bytes=" + DEVICE_BYTES), options);
         controlWith(ops, directory, words.toArray(String[]::new));
         return new LocalCluster(directory, ops);
-    }
-
-    /** Servers start as soon as two peers form a quorum. The third may not be a member yet. */
-    private void awaitJoined(String peer) {
-        Await.until(
-                peer + " has joined the group",
-                COMMAND_LIMIT,
-                () -> log(peer),
-                log ->
-                        log.contains("forms a new group")
-                                || log.contains("is up to date and a member"));
     }
 
     private static String control(Path directory, String... words) {
@@ -161,6 +143,7 @@ final class LocalCluster implements AutoCloseable {
     void restore() {
         List.copyOf(paused).forEach(this::resume);
         startStopped();
+        awaitServers();
         if (metadata.ask(new Query.ListVolumes(false, VolumeSelection.ALL, /* retained= */ true))
                 instanceof Answer.Volumes(var volumes, _, _)) {
             for (VolumeRow volume : volumes) {
@@ -171,6 +154,18 @@ final class LocalCluster implements AutoCloseable {
                         answer -> answer instanceof Answer.Done);
             }
         }
+    }
+
+    /** A resumed server gets no new mirrors until the group has renewed its session. */
+    private void awaitServers() {
+        Await.until(
+                "all servers are alive",
+                COMMAND_LIMIT,
+                () -> metadata.ask(new Query.ListServers()),
+                answer ->
+                        answer instanceof Answer.Servers servers
+                                && servers.servers().stream()
+                                        .allMatch(row -> row.state() == ServerState.ALIVE));
     }
 
     /** Starts all processes that are not running. */
