@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Takes volumes through their Kubernetes life cycle with calls to the CSI driver's socket. */
 @ExtendWith(OnSharedCluster.class)
 @Tag("long")
-@Tag("exclusive")
 class CsiIT {
 
     private static final long MIB = 1 << 20;
@@ -357,6 +356,7 @@ class CsiIT {
      * Makes the calls that follow a node failure: none goes to the old node, which resumes later.
      */
     @Test
+    @Tag("exclusive") // it has a time limit
     void aNodeThatWasFrozenNeverWritesAgain(LocalCluster cluster, @TempDir Path scratch)
             throws Exception {
         try (CsiDriver old = CsiDriver.start(cluster, scratch.resolve("a"), "node-a");
