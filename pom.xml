@@ -27,6 +27,11 @@
     <skipTests>false</skipTests>
     <!-- This file exists while a module has classes that were compiled without static analysis. -->
     <unchecked.marker>${project.build.directory}/unchecked</unchecked.marker>
+    <main.analysis>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepDisableWarningsInGeneratedCode</main.analysis>
+    <!-- Error Prone triples the time to compile the tests, so it checks them only where CI is set. -->
+    <test.analysis>-proc:none</test.analysis>
+    <!-- Each suite has its own reports, because a class can have tests in several. -->
+    <test.suite>verify</test.suite>
     <!-- Tests tagged "long" run separately, with mvn verify -Plong. -->
     <excludedGroups>long</excludedGroups>
     <!-- Long tests that are also tagged "full" run only with -Dashlar.full=true. -->
@@ -318,6 +323,9 @@
             <trimStackTrace>false</trimStackTrace>
             <!-- The output of tests and their daemons goes to files next to the reports. -->
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <reportsDirectory>${project.build.directory}/${test.suite}-reports</reportsDirectory>
+            <runOrder>balanced</runOrder>
+            <runOrderStatisticsFileChecksum>${test.suite}-process</runOrderStatisticsFileChecksum>
           </configuration>
         </plugin>
         <plugin>
@@ -384,12 +392,13 @@
         <configuration>
           <fork>true</fork>
           <parameters>true</parameters>
+          <compilerArgument>${main.analysis}</compilerArgument>
+          <testCompilerArgument>${test.analysis}</testCompilerArgument>
           <compilerArgs>
             <arg>-Xlint:all,-processing,-serial,-path</arg>
             <arg>-Werror</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepDisableWarningsInGeneratedCode</arg>
             <!-- A javac run is too short to benefit from the optimizing JIT compiler. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:ReservedCodeCacheSize=160m</arg>
@@ -431,6 +440,11 @@
           <argLine>-Xmx${test.heap} ${test.jvm.flags} ${ashlar.jvm.flags}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
+          <reportsDirectory>${project.build.directory}/${test.suite}-reports</reportsDirectory>
+          <!-- The slowest classes start first, so that no fork runs alone at the end. The times are
+               those of the last run, or those that .ci/check-reports writes from .ci/tests. -->
+          <runOrder>balanced</runOrder>
+          <runOrderStatisticsFileChecksum>${test.suite}-unit</runOrderStatisticsFileChecksum>
           <forkCount>${test.processes}</forkCount>
           <reuseForks>true</reuseForks>
         </configuration>
@@ -479,6 +493,7 @@
     <profile>
       <id>long</id>
       <properties>
+        <test.suite>long</test.suite>
         <groups>long</groups>
         <excludedGroups>${test.omitted.tag}</excludedGroups>
       </properties>
@@ -497,11 +512,23 @@
         <test.process.flags/>
       </properties>
     </profile>
+    <profile>
+      <id>ci</id>
+      <activation>
+        <property>
+          <name>env.CI</name>
+        </property>
+      </activation>
+      <properties>
+        <test.analysis>${main.analysis}</test.analysis>
+      </properties>
+    </profile>
     <!-- For fast local builds: javac without static analysis. `mvn -Pquick -pl dataplane -am test`. -->
     <profile>
       <id>quick</id>
       <properties>
         <spotless.check.skip>true</spotless.check.skip>
+        <main.analysis>-proc:none</main.analysis>
       </properties>
       <build>
         <plugins>

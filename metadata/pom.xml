@@ -15,9 +15,8 @@
   <description>The mapping tables: catalog, RocksDB store, Ratis group, client.</description>
 
   <properties>
-    <!-- These tests mostly wait for elections. Alphabetical order starts the longest ones early. -->
+    <!-- These tests mostly wait for elections. -->
     <test.processes>5</test.processes>
-    <surefire.runOrder>alphabetical</surefire.runOrder>
   </properties>
 
   <dependencies>

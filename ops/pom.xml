@@ -172,8 +172,13 @@
             </goals>
             <configuration>
               <skip>${skipTests}</skip>
-              <target>
-                <exec executable="${project.basedir}/bin/ashlar" failonerror="true" output="${project.build.directory}/train.log">
+              <target xmlns:if="ant:if" xmlns:unless="ant:unless">
+                <uptodate property="trained" targetfile="${project.build.directory}/ashlar.aot">
+                  <srcfiles dir="${project.basedir}/.." includes="pom.xml,*/target/*.jar,ops/*/target/*.jar,ops/bin/ashlar"/>
+                </uptodate>
+                <!-- The launcher ignores a cache that is older than the last build. -->
+                <touch if:set="trained" file="${project.build.directory}/ashlar.aot"/>
+                <exec unless:set="trained" executable="${project.basedir}/bin/ashlar" failonerror="true" output="${project.build.directory}/train.log">
                   <arg value="train"/>
                   <env key="ASHLAR_BUILD" value="never"/>
                 </exec>
@@ -276,6 +281,7 @@
                 <configuration>
                   <forkCount>1</forkCount>
                   <groups>exclusive</groups>
+                  <reportsDirectory>${project.build.directory}/exclusive-reports</reportsDirectory>
                 </configuration>
               </execution>
             </executions>
