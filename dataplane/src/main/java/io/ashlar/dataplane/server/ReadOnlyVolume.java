@@ -1,39 +1,22 @@
 package io.ashlar.dataplane.server;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.dataplane.volume.Allocation;
 import io.ashlar.dataplane.volume.AttachedVolume;
+import io.ashlar.dataplane.volume.DelegatingVolume;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.ExportInfo;
-import io.ashlar.dataplane.volume.HostPath;
 import io.ashlar.dataplane.volume.Reply;
-import io.netty.channel.EventLoop;
-import java.util.List;
-import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 
 /** The attachment of a client with a read-only publication. Runs on the volume's loop. */
-class ReadOnlyVolume implements AttachedVolume {
-
-    private final AttachedVolume volume;
+class ReadOnlyVolume extends DelegatingVolume {
 
     ReadOnlyVolume(AttachedVolume volume) {
-        this.volume = volume;
+        super(volume);
     }
 
     @Override
     public ExportInfo info() {
-        return volume.info().asReadOnly();
-    }
-
-    @Override
-    public EventLoop loop() {
-        return volume.loop();
-    }
-
-    @Override
-    public void read(long offset, int length, Reply<byte[]> reply) {
-        volume.read(offset, length, reply);
+        return super.info().asReadOnly();
     }
 
     @Override
@@ -52,9 +35,7 @@ class ReadOnlyVolume implements AttachedVolume {
     }
 
     private void refuse(Reply<Done> reply) {
-        reply.failed(
-                ErrorCode.READ_ONLY,
-                "volume '" + volume.info().name() + "' is published read-only");
+        reply.failed(ErrorCode.READ_ONLY, "volume '" + info().name() + "' is published read-only");
     }
 
     /**
@@ -67,49 +48,9 @@ class ReadOnlyVolume implements AttachedVolume {
         reply.done(Done.DONE);
     }
 
-    @Override
-    public void allocation(long offset, long length, Reply<List<Allocation>> reply) {
-        volume.allocation(offset, length, reply);
-    }
-
-    @Override
-    public void arrive(Reply<Done> reply) {
-        volume.arrive(reply);
-    }
-
     /** The path gets its states like any other. It sends no change, so it is never challenged. */
-    @Override
-    public void arrive(HostPath path, Reply<Done> reply) {
-        volume.arrive(path, reply);
-    }
 
+    /** This client has no writes that could wait. */
     @Override
-    public void onRollCall(Runnable check) {
-        volume.onRollCall(check);
-    }
-
-    @Override
-    public void onResend(Consumer<Runnable> gate) {
-        volume.onResend(gate);
-    }
-
-    @Override
-    public void onRest(LongConsumer action) {
-        volume.onRest(action);
-    }
-
-    @Override
-    public void onLost(Runnable action) {
-        volume.onLost(action);
-    }
-
-    @Override
-    public void leaving() {
-        volume.leaving();
-    }
-
-    @Override
-    public void detach() {
-        volume.detach();
-    }
+    public void onWritesWait(Runnable action) {}
 }
