@@ -7,6 +7,7 @@ import io.ashlar.common.file.DurableFile;
 import io.ashlar.common.file.UnusableDirectory;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.dataplane.server.control.ServerList;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.ServerRow;
 import java.io.IOException;

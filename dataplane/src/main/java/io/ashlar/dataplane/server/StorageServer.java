@@ -27,6 +27,42 @@ import io.ashlar.dataplane.net.PeerTarget;
 import io.ashlar.dataplane.net.wire.Identity;
 import io.ashlar.dataplane.nvme.NvmeServer;
 import io.ashlar.dataplane.nvme.SubsystemDirectory;
+import io.ashlar.dataplane.server.attach.SnapshotAttachments;
+import io.ashlar.dataplane.server.attach.SubsystemCatalog;
+import io.ashlar.dataplane.server.attach.VolumeCatalog;
+import io.ashlar.dataplane.server.attach.VolumeOpener;
+import io.ashlar.dataplane.server.control.AddressBook;
+import io.ashlar.dataplane.server.control.DuplicateWarning;
+import io.ashlar.dataplane.server.control.FlushReports;
+import io.ashlar.dataplane.server.control.LeaseFollower;
+import io.ashlar.dataplane.server.control.Maintenance;
+import io.ashlar.dataplane.server.control.MetadataControl;
+import io.ashlar.dataplane.server.control.Notices;
+import io.ashlar.dataplane.server.control.NvmeAdvertisement;
+import io.ashlar.dataplane.server.control.PeriodicTasks;
+import io.ashlar.dataplane.server.control.ReachabilityCheck;
+import io.ashlar.dataplane.server.control.Reconnections;
+import io.ashlar.dataplane.server.control.Registration;
+import io.ashlar.dataplane.server.control.SpaceGrants;
+import io.ashlar.dataplane.server.device.DeviceAdmission;
+import io.ashlar.dataplane.server.device.DeviceClassReports;
+import io.ashlar.dataplane.server.device.DeviceConfig;
+import io.ashlar.dataplane.server.device.DeviceScrub;
+import io.ashlar.dataplane.server.device.KnownDevices;
+import io.ashlar.dataplane.server.device.LateDevices;
+import io.ashlar.dataplane.server.device.OpenDevices;
+import io.ashlar.dataplane.server.device.ScrubFile;
+import io.ashlar.dataplane.server.device.ScrubMetrics;
+import io.ashlar.dataplane.server.device.ScrubReports;
+import io.ashlar.dataplane.server.metrics.CoordinatorMetrics;
+import io.ashlar.dataplane.server.metrics.DeviceMonitor;
+import io.ashlar.dataplane.server.metrics.ServerMetrics;
+import io.ashlar.dataplane.server.recovery.DeviceGenerations;
+import io.ashlar.dataplane.server.recovery.GarbageCollection;
+import io.ashlar.dataplane.server.recovery.HostedMirrors;
+import io.ashlar.dataplane.server.recovery.MirrorRollbackCheck;
+import io.ashlar.dataplane.server.recovery.OverrideCandidates;
+import io.ashlar.dataplane.server.recovery.RollbackReports;
 import io.ashlar.dataplane.shard.Devices;
 import io.ashlar.dataplane.shard.Placements;
 import io.ashlar.dataplane.shard.Shard;
@@ -113,7 +149,7 @@ public final class StorageServer implements AutoCloseable {
         OpenDevices devices =
                 closing(
                         new OpenDevices(
-                                config.devices(),
+                                config.devices().stream().map(StorageServer::deviceConfig).toList(),
                                 cluster,
                                 config.logOptions(),
                                 new KnownDevices(config.directory())));
@@ -489,8 +525,17 @@ public final class StorageServer implements AutoCloseable {
             Metrics metrics,
             PeriodicTasks tasks) {
         ScrubMetrics counted = new ScrubMetrics(metrics.registry());
+        boolean enabled = settings.bytesPerSecond() > 0;
+        long rate =
+                ServerSizing.scrubRate(
+                        enabled ? settings : ServerConfig.Scrub.DEFAULT, store.capacityBytes());
         DeviceScrub scrub =
-                new DeviceScrub(store, new ScrubFile(directory), settings, reports, counted);
+                new DeviceScrub(
+                        store,
+                        new ScrubFile(directory),
+                        new DeviceScrub.Settings(enabled, rate, settings.pause()),
+                        reports,
+                        counted);
         Runnable wake =
                 tasks.whileNeeded(
                         DeviceScrub.STEP, scrub::hasWork, "scrub-" + store.device(), scrub::step);
@@ -500,6 +545,10 @@ public final class StorageServer implements AutoCloseable {
             }
         });
         return new DeviceMonitor(store, directory, counted);
+    }
+
+    private static DeviceConfig deviceConfig(ServerConfig.OneDevice device) {
+        return new DeviceConfig(device.path(), device.size(), device.deviceClass());
     }
 
     private static void handOver(Placements placements, Answer.Handover handover) {

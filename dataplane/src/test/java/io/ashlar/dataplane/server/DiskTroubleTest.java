@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.Blocks;
 import io.ashlar.dataplane.Await;
+import io.ashlar.dataplane.server.device.KnownDevices;
 import io.ashlar.dataplane.store.log.DeviceInspector;
 import io.ashlar.metadata.model.DeviceState;
 import java.io.IOException;

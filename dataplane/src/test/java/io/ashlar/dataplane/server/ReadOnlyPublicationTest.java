@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.server.attach.ReadOnlyVolume;
+import io.ashlar.dataplane.server.attach.VolumeLookup;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.HostPath;

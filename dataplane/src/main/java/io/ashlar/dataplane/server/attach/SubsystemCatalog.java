@@ -1,0 +1,250 @@
+package io.ashlar.dataplane.server.attach;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.NodeNqn;
+import io.ashlar.common.id.PublicationNqn;
+import io.ashlar.common.id.SnapshotId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.nvme.SubsystemDirectory;
+import io.ashlar.dataplane.shard.Placements;
+import io.ashlar.dataplane.volume.AttachedVolume;
+import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.NumberedSubsystems;
+import io.ashlar.metadata.model.NvmePort;
+import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.Publications.Publication;
+import io.ashlar.metadata.model.PublishedSubsystem;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeView;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * Finds and attaches the volumes and snapshots that are published to NVMe hosts. A volume can be
+ * attached while the metadata group is unavailable, as {@link VolumeLookup} describes. A snapshot
+ * cannot, because no coordinator would check its publication. Thread-safe.
+ */
+public final class SubsystemCatalog implements SubsystemDirectory {
+
+    /** For discovery and for attaches each. The metadata client allows 64 requests in all. */
+    private static final int MAX_QUERIES_IN_FLIGHT = 8;
+
+    private static final int MAX_QUERIES_WAITING = 2048;
+    private static final Duration QUERY_WAIT = Duration.ofSeconds(5);
+
+    private final ClusterId cluster;
+    private final BoundedQueries discoveries;
+    private final VolumeLookup<VolumeId> lookup;
+    private final VolumeOpener opener;
+    private final Supplier<Optional<NvmePort>> ownPort;
+    private final SnapshotAttachments snapshots;
+
+    /** Creates a catalog. {@code ownPort} returns this server's port, once it is recorded. */
+    public SubsystemCatalog(
+            ClusterId cluster,
+            MetadataClient client,
+            Placements placements,
+            VolumeOpener opener,
+            Supplier<Optional<NvmePort>> ownPort) {
+        this.cluster = cluster;
+        this.discoveries = bounded(client);
+        this.lookup = new VolumeLookup<>(bounded(client)::ask, placements);
+        this.snapshots = new SnapshotAttachments(host -> published(client::ask, host));
+        this.opener = opener;
+        this.ownPort = ownPort;
+    }
+
+    private static BoundedQueries bounded(MetadataClient client) {
+        return new BoundedQueries(
+                client::ask, MAX_QUERIES_IN_FLIGHT, MAX_QUERIES_WAITING, QUERY_WAIT);
+    }
+
+    /** See {@link SnapshotAttachments#poll}. */
+    public void pollSnapshots() {
+        snapshots.poll();
+    }
+
+    @Override
+    public void discover(String hostNqn, Reply<List<Port>> reply) {
+        Thread.startVirtualThread(() -> {
+            List<Port> ports;
+            try {
+                ports = ports(published(discoveries::ask, hostNqn));
+            } catch (StorageException e) {
+                reply.failed(e.code(), String.valueOf(e.getMessage()));
+                return;
+            }
+            reply.done(ports);
+        });
+    }
+
+    private static List<PublishedSubsystem> published(
+            Function<Query, Answer> metadata, String hostNqn) {
+        return switch (metadata.apply(new Query.ListPublished(hostNqn))) {
+            case Answer.Published found -> found.subsystems();
+            case Answer.Subsystems ofEarlierRelease ->
+                    ofEarlierRelease.subsystems().stream()
+                            .map(one ->
+                                    new PublishedSubsystem(
+                                            PublicationNqn.of(one.nqn()), one.ports()))
+                            .toList();
+            case Answer.Rejected rejected ->
+                    throw new StorageException(rejected.code(), rejected.message());
+            case Answer other ->
+                    throw new StorageException(
+                            ErrorCode.UNAVAILABLE, "the metadata group answered " + other);
+        };
+    }
+
+    /** Omits the servers whose names cannot be resolved. */
+    private static List<Port> ports(List<PublishedSubsystem> subsystems) {
+        Map<HostPort, InetSocketAddress> resolved = new HashMap<>();
+        List<Port> ports = new ArrayList<>();
+        for (PublishedSubsystem subsystem : subsystems) {
+            for (NvmePort port : subsystem.ports()) {
+                InetSocketAddress address =
+                        resolved.computeIfAbsent(port.address(), HostPort::resolve);
+                if (!address.isUnresolved()) {
+                    ports.add(new Port(subsystem.nqn(), address, port.slot()));
+                }
+            }
+        }
+        return ports;
+    }
+
+    @Override
+    public void attach(PublicationNqn subsystem, String hostNqn, Reply<Namespace> reply) {
+        Optional<NvmePort> port = ownPort.get();
+        if (!subsystem.base().cluster().equals(cluster)) {
+            reply.failed(ErrorCode.NOT_FOUND, subsystem + " belongs to another cluster");
+        } else if (port.isEmpty()) {
+            reply.failed(ErrorCode.UNAVAILABLE, "this server has no NVMe slot yet");
+        } else {
+            Request request = new Request(subsystem, hostNqn, port.get().slot(), reply);
+            lookup.find(
+                    subsystem.base().volume(),
+                    new Query.ReadVolume(subsystem.base().volume()),
+                    Reply.then(request::found, reply));
+        }
+    }
+
+    /** One host's request to attach a subsystem. */
+    private final class Request {
+
+        private final PublicationNqn subsystem;
+        private final String host;
+        private final int slot;
+        private final Reply<Namespace> reply;
+
+        Request(PublicationNqn subsystem, String host, int slot, Reply<Namespace> reply) {
+            this.subsystem = subsystem;
+            this.host = host;
+            this.slot = slot;
+            this.reply = reply;
+        }
+
+        void found(VolumeLookup.Found found) {
+            subsystem
+                    .base()
+                    .snapshot()
+                    .ifPresentOrElse(id -> snapshot(found, id), () -> volume(found));
+        }
+
+        private void volume(VolumeLookup.Found found) {
+            VolumeView view = found.view();
+            Optional<Publication> publication = ofHost(view.volume().publications());
+            if (view.volume().deleted()) {
+                refuse(found, ErrorCode.NOT_FOUND, "was deleted");
+            } else if (publication.isEmpty()) {
+                refuse(found, ErrorCode.FENCED, "is not published to " + host);
+            } else {
+                lookup.remember(subsystem.base().volume(), view);
+                boolean readOnly = publication.get().readOnly();
+                opener.attach(
+                        view,
+                        publication.get().number(),
+                        opened(view, volume -> readOnly ? new ReadOnlyVolume(volume) : volume));
+            }
+        }
+
+        private void snapshot(VolumeLookup.Found found, SnapshotId id) {
+            Optional<SnapshotRow> row =
+                    found.view().namedSnapshots().stream()
+                            .filter(snapshot -> snapshot.id().equals(id))
+                            .findFirst();
+            if (row.isEmpty()) {
+                refuse(found, ErrorCode.NOT_FOUND, "does not exist");
+            } else if (!found.current() || ofHost(row.get().publications()).isEmpty()) {
+                refuse(found, ErrorCode.FENCED, "is not published to " + host);
+            } else {
+                opener.open(
+                        found.view(),
+                        row.get(),
+                        opened(found.view(), opened -> snapshots.watch(subsystem, host, opened)));
+            }
+        }
+
+        /** A host must not use the publication of an NBD client by claiming that client's name. */
+        private Optional<Publication> ofHost(Publications publications) {
+            return publications
+                    .of(NodeNqn.withoutNumber(host))
+                    .filter(row -> Publications.isHost(row.node()))
+                    .filter(this::isNamed);
+        }
+
+        /**
+         * Whether the two NQNs name this publication and not an ended one. A Kubernetes node that
+         * omits the number could be repeating the writes of any earlier publication.
+         */
+        private boolean isNamed(Publication row) {
+            if (!subsystem.equals(NumberedSubsystems.nqn(subsystem.base(), row))) {
+                return false;
+            }
+            return NodeNqn.parse(host)
+                    .map(node -> node.number() == row.number())
+                    .orElse(!NodeNqn.isNodeId(host) || row.readOnly() || row.number() == 1);
+        }
+
+        private void refuse(VolumeLookup.Found found, ErrorCode code, String reason) {
+            if (found.current()) {
+                reply.failed(code, subsystem + " " + reason);
+            } else {
+                reply.failed(ErrorCode.UNAVAILABLE, "the metadata group is unavailable");
+            }
+        }
+
+        /**
+         * A takeover can fail with the codes that make a host give up its path, for reasons that
+         * pass. The host is told to try again, and its next lookup decides.
+         */
+        private Reply<AttachedVolume> opened(VolumeView view, UnaryOperator<AttachedVolume> wrap) {
+            return Reply.of(
+                    volume ->
+                            reply.done(
+                                    new Namespace(
+                                            new SingleReplyVolume(wrap.apply(volume)),
+                                            view.volume().blockBytes(),
+                                            slot)),
+                    (code, message) ->
+                            reply.failed(
+                                    code == ErrorCode.NOT_FOUND || code == ErrorCode.FENCED
+                                            ? ErrorCode.UNAVAILABLE
+                                            : code,
+                                    message));
+        }
+    }
+}

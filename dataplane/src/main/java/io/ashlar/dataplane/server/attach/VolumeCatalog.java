@@ -1,0 +1,256 @@
+package io.ashlar.dataplane.server.attach;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.PublishedName;
+import io.ashlar.common.id.SnapshotName;
+import io.ashlar.dataplane.shard.EarlierSnapshots;
+import io.ashlar.dataplane.shard.Placements;
+import io.ashlar.dataplane.shard.Shard;
+import io.ashlar.dataplane.volume.Admission;
+import io.ashlar.dataplane.volume.AttachedVolume;
+import io.ashlar.dataplane.volume.ExportInfo;
+import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.dataplane.volume.VolumeDirectory;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.VolumePages;
+import io.ashlar.metadata.api.VolumeSelection;
+import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * Resolves export names and attaches volumes for the NBD front end. If this server already
+ * coordinates a volume, or already forwards its I/O to the lease holder, the volume can be attached
+ * even while the metadata group is unavailable (protocol.md, guarantee P9). A renamed volume is
+ * also found by its former names. Thread-safe.
+ */
+public final class VolumeCatalog implements VolumeDirectory {
+
+    private final MetadataClient client;
+    private final Placements placements;
+    private final VolumeLookup<String> lookup;
+    private final VolumeOpener opener;
+
+    public VolumeCatalog(MetadataClient client, Placements placements, VolumeOpener opener) {
+        this.client = client;
+        this.placements = placements;
+        this.lookup = new VolumeLookup<>(client::ask, placements);
+        this.opener = opener;
+    }
+
+    @Override
+    public void list(Reply<List<ExportInfo>> reply) {
+        Thread.startVirtualThread(() -> {
+            List<ExportInfo> exports;
+            try {
+                exports = exports();
+            } catch (StorageException e) {
+                reply.failed(e.code(), String.valueOf(e.getMessage()));
+                return;
+            }
+            reply.done(exports);
+        });
+    }
+
+    private List<ExportInfo> exports() {
+        List<ExportInfo> exports = new ArrayList<>();
+        new VolumePages(this::page)
+                .each(
+                        false,
+                        VolumeSelection.ALL,
+                        page -> {
+                            page.volumes().stream()
+                                    .filter(VolumeCatalog::opensByName)
+                                    .map(VolumeCatalog::export)
+                                    .forEach(exports::add);
+                            return true;
+                        });
+        return exports;
+    }
+
+    private Answer.Volumes page(Query.ListVolumes query) {
+        return switch (client.ask(query)) {
+            case Answer.Volumes page -> page;
+            case Answer.Rejected rejected ->
+                    throw new StorageException(rejected.code(), rejected.message());
+            case Answer other ->
+                    throw new StorageException(
+                            ErrorCode.UNAVAILABLE, "the metadata group answered " + other);
+        };
+    }
+
+    @Override
+    public void find(String name, Reply<ExportInfo> reply) {
+        SnapshotName.of(name)
+                .ifPresentOrElse(
+                        wanted ->
+                                snapshot(
+                                        wanted,
+                                        reply,
+                                        (view, row) ->
+                                                reply.done(EarlierSnapshots.export(view, row))),
+                        () -> admitted(name, reply, view -> reply.done(export(name, view))));
+    }
+
+    /** Looks up a completed snapshot and its volume. */
+    private void snapshot(
+            SnapshotName name, Reply<?> reply, BiConsumer<VolumeView, SnapshotRow> use) {
+        view(
+                new Query.ShowVolume(name.volume(), /* retained= */ true, /* former= */ true),
+                0,
+                reply,
+                view ->
+                        view.namedSnapshots().stream()
+                                .filter(row -> row.name().equals(name.snapshot()) && row.taken())
+                                .findFirst()
+                                .ifPresentOrElse(
+                                        row -> use.accept(view, row),
+                                        () ->
+                                                reply.failed(
+                                                        ErrorCode.NOT_FOUND,
+                                                        "there is no snapshot '" + name + "'")));
+    }
+
+    /**
+     * Returns whether a volume can be opened by its plain name, which a volume published to a node
+     * cannot. Only such volumes are listed, because clients query each listed export, and some stop
+     * at the first refusal.
+     */
+    private static boolean opensByName(VolumeRow volume) {
+        return Admission.of(volume.publications()).admits(0);
+    }
+
+    private static ExportInfo export(VolumeRow volume) {
+        return new ExportInfo(volume.name(), volume.sizeBytes(), Optional.of(volume.id()));
+    }
+
+    private static ExportInfo export(String name, VolumeView view) {
+        ExportInfo export = export(view.volume());
+        return isReadOnly(name, view) ? export.asReadOnly() : export;
+    }
+
+    /**
+     * A publication's access never changes, so the result holds for as long as a client is
+     * admitted.
+     */
+    private static boolean isReadOnly(String name, VolumeView view) {
+        return view.volume().publications().isReadOnly(publication(name));
+    }
+
+    private static Reply<AttachedVolume> restricted(
+            String name, VolumeView view, Reply<AttachedVolume> reply) {
+        return isReadOnly(name, view)
+                ? Reply.then(volume -> reply.done(new ReadOnlyVolume(volume)), reply)
+                : reply;
+    }
+
+    @Override
+    public void attach(String name, Reply<AttachedVolume> frontEnd) {
+        Reply<AttachedVolume> reply =
+                Reply.then(volume -> frontEnd.done(new SingleReplyVolume(volume)), frontEnd);
+        SnapshotName.of(name)
+                .ifPresentOrElse(
+                        wanted ->
+                                snapshot(
+                                        wanted,
+                                        reply,
+                                        (view, row) -> opener.open(view, row, reply)),
+                        () ->
+                                admitted(
+                                        name,
+                                        reply,
+                                        view -> attach(name, view, restricted(name, view, reply))));
+    }
+
+    private static String volume(String name) {
+        return PublishedName.of(name).map(PublishedName::volume).orElse(name);
+    }
+
+    private static long publication(String name) {
+        return PublishedName.of(name).map(PublishedName::number).orElse(0L);
+    }
+
+    /**
+     * Looks up a volume, and refuses early if it is published to another node. The coordinator
+     * makes the authoritative check. A publication that is newer than the list is refused too,
+     * because it may be read-only.
+     */
+    private void admitted(String name, Reply<?> reply, Consumer<VolumeView> use) {
+        view(
+                new Query.ShowVolume(volume(name), /* retained= */ false, /* former= */ true),
+                publication(name),
+                reply,
+                view -> {
+                    Publications publications = view.volume().publications();
+                    if (Admission.of(publications).refuses(publication(name))) {
+                        reply.failed(
+                                ErrorCode.HELD,
+                                RewriteRow.refusal(view.volume())
+                                        .orElseGet(() -> refusal(volume(name), publications)));
+                    } else if (publication(name) > publications.changes()) {
+                        reply.failed(
+                                ErrorCode.UNAVAILABLE,
+                                "this server knows no publication '%s': it does not exist, or the metadata group is unavailable"
+                                        .formatted(name));
+                    } else {
+                        use.accept(view);
+                    }
+                });
+    }
+
+    private static String refusal(String volume, Publications publications) {
+        return publications.rows().isEmpty()
+                ? "volume '%s' is not published any more".formatted(volume)
+                : "volume '%s' is published to node '%s'; run 'ashlar volume unpublish' to release it"
+                        .formatted(volume, publications.rows().getFirst().node());
+    }
+
+    /**
+     * Resolves a name. A client without a publication gets a cached view without the list of
+     * publications, because an outdated list might refuse it wrongly.
+     */
+    private void view(
+            Query.ShowVolume query, long publication, Reply<?> reply, Consumer<VolumeView> use) {
+        Consumer<VolumeLookup.Found> pass =
+                found -> {
+                    if (!found.view().volume().answersTo(query.name())) {
+                        reply.failed(ErrorCode.UNAVAILABLE, renamed(query.name()));
+                    } else if (found.current() || publication != 0) {
+                        use.accept(found.view());
+                    } else {
+                        use.accept(VolumeLookup.with(found.view(), Publications.NONE));
+                    }
+                };
+        lookup.find(query.name(), query, Reply.then(pass, reply));
+    }
+
+    private void attach(String name, VolumeView view, Reply<AttachedVolume> reply) {
+        lookup.remember(volume(name), view);
+        Shard shard = placements.of(view.volume().id());
+        // The volume may have lost its name between the lookup and the grant of its lease.
+        Consumer<AttachedVolume> check =
+                attached -> {
+                    if (shard.withNewestNames(view.volume()).answersTo(volume(name))) {
+                        reply.done(attached);
+                    } else {
+                        attached.detach();
+                        reply.failed(ErrorCode.UNAVAILABLE, renamed(volume(name)));
+                    }
+                };
+        opener.attach(view, publication(name), Reply.then(check, reply));
+    }
+
+    private static String renamed(String name) {
+        return "the volume that this server knew as '%s' was renamed".formatted(name);
+    }
+}

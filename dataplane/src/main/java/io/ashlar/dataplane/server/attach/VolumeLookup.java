@@ -1,0 +1,159 @@
+package io.ashlar.dataplane.server.attach;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.dataplane.shard.Placements;
+import io.ashlar.dataplane.shard.Shard;
+import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeView;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Reads a volume's metadata for a client that wants to attach it. If this server already
+ * coordinates the volume, or forwards its I/O, the lookup succeeds even while the metadata group is
+ * unavailable (protocol.md, guarantee P9). Thread-safe; replies arrive on any thread.
+ *
+ * @param <K> what clients identify a volume by
+ */
+public final class VolumeLookup<K> {
+
+    /** How long to wait for the metadata group before using the cached volume. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    /**
+     * The result of a lookup.
+     *
+     * @param current whether the metadata group has just answered. If not, the view is cached, and
+     *     has the newest publications and names that this server knows
+     */
+    record Found(VolumeView view, boolean current) {}
+
+    private final Function<Query, Answer> metadata;
+    private final Placements placements;
+    private final Map<K, VolumeView> attachedBefore = new ConcurrentHashMap<>();
+
+    VolumeLookup(Function<Query, Answer> metadata, Placements placements) {
+        this.metadata = metadata;
+        this.placements = placements;
+    }
+
+    /** Caches a volume that a client attaches. */
+    void remember(K key, VolumeView view) {
+        attachedBefore.merge(key, view, VolumeLookup::toCache);
+    }
+
+    /**
+     * Returns the view to cache after an attach. An older list of publications must not replace a
+     * newer one: it would refuse valid clients.
+     */
+    public static VolumeView toCache(VolumeView before, VolumeView next) {
+        boolean older =
+                next.volume().id().equals(before.volume().id())
+                        && next.volume().publications().changes()
+                                < before.volume().publications().changes();
+        return older ? before : next;
+    }
+
+    /** Runs a query for one volume, and falls back to the volume that is cached for the key. */
+    void find(K key, Query query, Reply<Found> reply) {
+        VolumeView before = attachedBefore.get(key);
+        if (before == null) {
+            askForView(key, query, reply);
+            return;
+        }
+        Shard shard = placements.of(before.volume().id());
+        shard.execute(() -> {
+            if (shard.reaches(before.volume().id())) {
+                findUnlessReplaced(key, query, updated(before, shard), reply);
+            } else {
+                askForView(key, query, reply);
+            }
+        });
+    }
+
+    /** Queries the group first, because the volume may have been deleted and recreated. */
+    private void findUnlessReplaced(K key, Query query, VolumeView before, Reply<Found> reply) {
+        CompletableFuture<Answer> lookup = new CompletableFuture<>();
+        ask(
+                query,
+                (code, message) -> lookup.complete(new Answer.Rejected(code, message)),
+                lookup::complete);
+        Answer none = new Answer.Rejected(ErrorCode.UNAVAILABLE, "no answer in time");
+        var _ =
+                lookup.completeOnTimeout(none, TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+                        .thenAccept(answer -> {
+                            if (answer instanceof Answer.Rejected rejected
+                                    && rejected.code() == ErrorCode.UNAVAILABLE) {
+                                reply.done(new Found(before, false));
+                            } else {
+                                answered(key, answer, reply);
+                            }
+                        });
+    }
+
+    /** Gives a cached view the newest publications and names. Runs on the shard's loop. */
+    private static VolumeView updated(VolumeView view, Shard shard) {
+        Publications cached = view.volume().publications();
+        Publications newest =
+                shard.publications(view.volume().id())
+                        .filter(served -> served.changes() > cached.changes())
+                        .orElse(cached);
+        return with(view, shard.withNewestNames(view.volume()).withPublications(newest));
+    }
+
+    /** Returns a copy of a cached view with these publications. */
+    public static VolumeView with(VolumeView view, Publications publications) {
+        return with(view, view.volume().withPublications(publications));
+    }
+
+    private static VolumeView with(VolumeView view, VolumeRow row) {
+        return new VolumeView(
+                row,
+                view.extents(),
+                view.locations(),
+                view.servers(),
+                view.snapshots(),
+                view.originCuts());
+    }
+
+    private void askForView(K key, Query query, Reply<Found> reply) {
+        ask(query, reply::failed, answer -> answered(key, answer, reply));
+    }
+
+    private void answered(K key, Answer answer, Reply<Found> reply) {
+        if (answer instanceof Answer.Volume found) {
+            reply.done(new Found(found.view(), true));
+            return;
+        }
+        attachedBefore.remove(key);
+        if (answer instanceof Answer.Rejected rejected) {
+            reply.failed(rejected.code(), rejected.message());
+        } else {
+            reply.failed(ErrorCode.UNAVAILABLE, "the metadata group answered " + answer);
+        }
+    }
+
+    private void ask(Query query, BiConsumer<ErrorCode, String> failed, Consumer<Answer> use) {
+        Thread.startVirtualThread(() -> {
+            Answer answer;
+            try {
+                answer = metadata.apply(query);
+            } catch (StorageException e) {
+                failed.accept(e.code(), String.valueOf(e.getMessage()));
+                return;
+            }
+            use.accept(answer);
+        });
+    }
+}

@@ -1,0 +1,139 @@
+package io.ashlar.dataplane.server.control;
+
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.shard.Placements;
+import io.ashlar.dataplane.shard.Shard;
+import io.ashlar.dataplane.store.log.LogStore;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Notice;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.VolumeRow;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The periodic maintenance of a storage server: reports failed devices, refreshes addresses, and
+ * takes over volumes that need a coordinator. {@link PeriodicTasks} runs each job on its own
+ * thread.
+ */
+public final class Maintenance {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
+
+    private final Notices notices;
+    private final Notices.Topic servers;
+    private final ServerId self;
+    private final MetadataClient client;
+    private final List<Shard> shards;
+    private final Placements placements;
+    private final AddressBook addresses;
+    private final List<LogStore> devices;
+    private final Set<DeviceId> reported = new HashSet<>();
+    private volatile Set<DeviceId> slow = Set.of();
+
+    public Maintenance(
+            ServerId self,
+            MetadataClient client,
+            List<Shard> shards,
+            Placements placements,
+            AddressBook addresses,
+            List<LogStore> devices,
+            Notices notices) {
+        this.notices = notices;
+        this.servers = notices.topic(Notice::servers);
+        this.self = self;
+        this.client = client;
+        this.shards = shards;
+        this.placements = placements;
+        this.addresses = addresses;
+        this.devices = devices;
+    }
+
+    /** Reports failed devices to the metadata group, which then places no mirrors on them. */
+    public void reportFailedDevices() {
+        for (LogStore store : devices) {
+            if (store.failure().isPresent()) {
+                // Report every time: each registration marks the server's devices as healthy.
+                Answer answer = client.submit(new Command.ReportDevice(self, store.device(), true));
+                if (answer instanceof Answer.Done && reported.add(store.device())) {
+                    LOG.error(
+                            "{}; its mirrors will be rebuilt on other devices",
+                            store.failure().get());
+                }
+            }
+        }
+    }
+
+    /**
+     * Refreshes the addresses of the other servers, and the set of slow devices, if they may have
+     * changed.
+     */
+    public void readAddresses() {
+        servers.ifChanged(this::listServers);
+    }
+
+    /** Returns the cluster's slow devices, as last read. Thread-safe. */
+    public Set<DeviceId> slowDevices() {
+        return slow;
+    }
+
+    /** Returns whether {@link #readAddresses} would send a query. Call on the same thread. */
+    public boolean lacksAddresses() {
+        return servers.changed();
+    }
+
+    private boolean listServers() {
+        if (client.ask(new Query.ListServers()) instanceof Answer.Servers found) {
+            addresses.update(found.servers());
+            slow = DeviceRow.slowIds(found.devices());
+            for (Shard shard : shards) {
+                shard.execute(() -> shard.avoidForReads(slow));
+            }
+            return true;
+        }
+        return false;
+    }
+
+    /** Takes over volumes that have no coordinator but need one to resync or move mirrors. */
+    public void takeOverUncoordinated() {
+        if (notices.work()
+                && client.ask(new Query.ListNeglected(self)) instanceof Answer.Volumes found) {
+            for (VolumeRow volume : found.volumes()) {
+                if (client.ask(new Query.ReadVolume(volume.id())) instanceof Answer.Volume shown) {
+                    Shard shard = placements.of(volume.id());
+                    shard.execute(() -> shard.volume(shown.view()).care());
+                }
+            }
+        }
+    }
+
+    /**
+     * Passes changes in the mapping tables, such as planned moves and operator overrides, to the
+     * running coordinators.
+     */
+    public void followPlans() {
+        Set<VolumeId> unsettled = new LinkedHashSet<>();
+        for (Shard shard : shards) {
+            unsettled.addAll(shard.loop().submit(shard::unsettled).syncUninterruptibly().getNow());
+        }
+        if (notices.work()
+                && client.ask(new Query.ListReplanned(self)) instanceof Answer.Volumes found) {
+            found.volumes().forEach(volume -> unsettled.add(volume.id()));
+        }
+        for (VolumeId id : unsettled) {
+            if (client.ask(new Query.ReadVolume(id)) instanceof Answer.Volume shown) {
+                Shard shard = placements.of(id);
+                shard.execute(() -> shard.volume(shown.view()).replanned(shown.view()));
+            }
+        }
+    }
+}

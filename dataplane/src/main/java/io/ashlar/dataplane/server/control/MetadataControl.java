@@ -1,0 +1,197 @@
+package io.ashlar.dataplane.server.control;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.Reason;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.SnapshotId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.common.time.Backoff;
+import io.ashlar.dataplane.lease.ControlPlane;
+import io.ashlar.dataplane.server.control.SharedRequests.Late;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.ExtentFlush;
+import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.SnapshotGroup;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeView;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends the shards' requests to the metadata group on virtual threads, and retries them with
+ * backoff. Concurrent equal commands are merged into one request, and so are concurrent reads of
+ * the same volume.
+ */
+public final class MetadataControl implements ControlPlane, AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MetadataControl.class);
+    private static final Duration FIRST_RETRY = Duration.ofMillis(100);
+    private static final Duration LONGEST_RETRY = Duration.ofSeconds(1);
+
+    private final MetadataClient client;
+    private final Holder self;
+    private final MemberChangeBatcher proposals;
+    private final FlushReports flushes;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final SharedRequests<Command, Answer> commands =
+            new SharedRequests<>(Late.JOINS, this::untilAnswered);
+    private final SharedRequests<VolumeId, Optional<Optional<VolumeView>>> reads =
+            new SharedRequests<>(Late.WAITS_FOR_NEXT, this::viewOf);
+
+    /** Whether the current outage has been logged. */
+    private final AtomicBoolean outage = new AtomicBoolean();
+
+    public MetadataControl(MetadataClient client, Holder self) {
+        this.client = client;
+        this.self = self;
+        this.flushes = new FlushReports(client, System::nanoTime);
+        this.proposals = new MemberChangeBatcher(command -> untilAnswered(command));
+    }
+
+    @Override
+    public void submit(Command command, Consumer<Answer> answer) {
+        commands.add(command, answer);
+    }
+
+    @Override
+    public void advance(Command.AdvanceSnapshot step, Consumer<Answer> answer) {
+        Thread.startVirtualThread(() -> answer.accept(whenAllAdvanced(step)));
+    }
+
+    private Answer whenAllAdvanced(Command.AdvanceSnapshot step) {
+        Answer answer = untilAnswered(step);
+        while (answer instanceof Answer.Snapshots(List<SnapshotRow> group) && !group.isEmpty()) {
+            if (SnapshotGroup.reached(group, step.stage())) {
+                return new Answer.Done();
+            }
+            SnapshotId first = group.getFirst().group().orElseThrow().first();
+            answer = untilAnswered(() -> client.ask(new Query.AwaitSnapshots(first, step.stage())));
+        }
+        return answer instanceof Answer.Rejected
+                ? answer
+                : new Answer.Rejected(ErrorCode.NOT_FOUND, "the snapshots were aborted");
+    }
+
+    @Override
+    public void propose(
+            Command.MemberChange change,
+            BiConsumer<Command.MemberChange, Answer.MemberResult> answer) {
+        proposals.add(change, answer);
+    }
+
+    @Override
+    public void flushed(ExtentFlush flush) {
+        flushes.add(flush);
+    }
+
+    /** Returns the queue of flush reports, which a periodic task must send. */
+    public FlushReports flushes() {
+        return flushes;
+    }
+
+    @Override
+    public void acquire(VolumeId volume, Consumer<Answer> answer) {
+        Thread.startVirtualThread(() -> answer.accept(acquired(volume)));
+    }
+
+    private Answer acquired(VolumeId volume) {
+        Backoff backoff = new Backoff(FIRST_RETRY, LONGEST_RETRY);
+        while (true) {
+            Answer answer = once(new Command.AcquireLease(volume, self, false));
+            // The lease may be granted despite a timeout, which would block other servers. So retry
+            // until the outcome is known.
+            boolean unknown =
+                    answer instanceof Answer.Rejected rejected
+                            && rejected.code() == ErrorCode.UNAVAILABLE;
+            if (!unknown || pauseOrClosed(backoff)) {
+                return answer;
+            }
+        }
+    }
+
+    @Override
+    public void read(VolumeId volume, Consumer<Optional<Optional<VolumeView>>> view) {
+        reads.add(volume, view);
+    }
+
+    private Optional<Optional<VolumeView>> viewOf(VolumeId volume) {
+        try {
+            return switch (client.ask(new Query.ReadVolume(volume))) {
+                case Answer.Volume shown -> Optional.of(Optional.of(shown.view()));
+                case Answer.Rejected rejected when rejected.code() == ErrorCode.NOT_FOUND ->
+                        Optional.of(Optional.empty());
+                default -> Optional.empty();
+            };
+        } catch (StorageException e) {
+            LOG.debug("cannot read the state of volume {}: {}", volume, e.getMessage());
+            return Optional.empty();
+        } catch (RuntimeException | OutOfMemoryError e) {
+            LOG.error("a request to the metadata group failed unexpectedly", e);
+            return Optional.empty();
+        }
+    }
+
+    private Answer once(Command command) {
+        try {
+            return client.submit(command);
+        } catch (StorageException e) {
+            return new Answer.Rejected(e.code(), String.valueOf(e.getMessage()));
+        } catch (RuntimeException | OutOfMemoryError e) {
+            LOG.error("a request to the metadata group failed unexpectedly", e);
+            return new Answer.Rejected(ErrorCode.UNAVAILABLE, Reason.of(e));
+        }
+    }
+
+    private Answer untilAnswered(Command command) {
+        return untilAnswered(() -> client.submit(command));
+    }
+
+    private Answer untilAnswered(Supplier<Answer> request) {
+        Backoff backoff = new Backoff(FIRST_RETRY, LONGEST_RETRY);
+        while (true) {
+            try {
+                Answer answer = request.get();
+                outage.set(false);
+                return answer;
+            } catch (StorageException e) {
+                // A server that shuts down closes its client, which is not an outage.
+                if (closed.getCount() > 0 && !outage.getAndSet(true)) {
+                    LOG.warn("{}", e.getMessage());
+                }
+            } catch (RuntimeException | OutOfMemoryError e) {
+                // Keep retrying: the caller cannot make progress without an answer.
+                LOG.error("a request to the metadata group failed unexpectedly", e);
+            }
+            if (pauseOrClosed(backoff)) {
+                return new Answer.Rejected(ErrorCode.UNAVAILABLE, "the server is shutting down");
+            }
+        }
+    }
+
+    private boolean pauseOrClosed(Backoff backoff) {
+        try {
+            return closed.await(backoff.next().toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return true;
+        }
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+        proposals.close();
+    }
+}

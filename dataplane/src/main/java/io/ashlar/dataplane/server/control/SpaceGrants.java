@@ -1,0 +1,83 @@
+package io.ashlar.dataplane.server.control;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.dataplane.lease.FlattenRequests;
+import io.ashlar.dataplane.store.log.LogStore;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.SpaceDemand;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Tells the metadata leader which background work on this server needs space, and applies what the
+ * leader has granted: the reservations of rewrites go to the devices, and the permissions to the
+ * flattens. While the leader cannot be reached, its last answer stays in force.
+ */
+public final class SpaceGrants {
+
+    private final ServerId self;
+    private final MetadataClient client;
+    private final List<LogStore> devices;
+    private final FlattenRequests flattens;
+    private final BooleanSupplier called;
+
+    /** Whether the devices have reservations, or may have to get some. */
+    private volatile boolean reserving = true;
+
+    /**
+     * Creates the task.
+     *
+     * @param called whether the last heartbeat answer said that this server has work
+     */
+    public SpaceGrants(
+            ServerId self,
+            MetadataClient client,
+            List<LogStore> devices,
+            FlattenRequests flattens,
+            BooleanSupplier called) {
+        this.self = self;
+        this.client = client;
+        this.devices = devices;
+        this.flattens = flattens;
+        this.called = called;
+    }
+
+    /** Returns the demand for the next heartbeat. Thread-safe. */
+    public SpaceDemand demand() {
+        return new SpaceDemand(
+                flattens.report(),
+                devices.stream()
+                        .flatMap(device -> device.refusedCopies().stream())
+                        .limit(SpaceDemand.MAX_REFUSED)
+                        .toList());
+    }
+
+    /** Whether {@link #poll} may learn anything. Thread-safe. */
+    public boolean due() {
+        return reserving || flattens.any() || called.getAsBoolean();
+    }
+
+    /** Asks the leader, if that is due. Called by one thread. */
+    public void poll() {
+        if (!due()) {
+            return;
+        }
+        Answer answer = client.ask(new Query.ShowSpace(self));
+        if (answer instanceof Answer.Space space) {
+            for (LogStore device : devices) {
+                device.reserve(
+                        space.reservations().stream()
+                                .filter(each -> each.device().equals(device.device()))
+                                .toList());
+            }
+            reserving = !space.reservations().isEmpty();
+            flattens.grant(space.flattens());
+        } else if (answer instanceof Answer.Rejected no && no.code() == ErrorCode.WRONG_VERSION) {
+            reserving = false;
+            flattens.unmanaged();
+        }
+    }
+}

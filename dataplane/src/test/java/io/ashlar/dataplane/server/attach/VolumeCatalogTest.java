@@ -1,0 +1,84 @@
+package io.ashlar.dataplane.server.attach;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.shard.Placements;
+import io.ashlar.dataplane.volume.ExportInfo;
+import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.Lease;
+import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** Checks which volumes NBD clients can list and find. */
+final class VolumeCatalogTest implements MetadataClient {
+
+    private static final Publications PUBLISHED = Publications.NONE.with("node", false, false);
+
+    private static VolumeRow volume(long id, String name, Publications publications) {
+        return new VolumeRow(
+                new VolumeId(id),
+                name,
+                1 << 20,
+                1 << 20,
+                List.of(),
+                new VolumePolicy(1, 1),
+                new Lease(0, Optional.empty()),
+                0,
+                Optional.empty(),
+                false,
+                publications);
+    }
+
+    /** A client that queries each listed volume, as qemu does, stops at the first refusal. */
+    @Test
+    void listsWhatOpensByItsName() throws Exception {
+        CompletableFuture<List<String>> names = new CompletableFuture<>();
+        Placements none = new Placements(List.of());
+        new VolumeCatalog(this, none, new VolumeOpener(none))
+                .list(
+                        new Reply<>() {
+                            @Override
+                            public void done(List<ExportInfo> found) {
+                                names.complete(found.stream().map(ExportInfo::name).toList());
+                            }
+
+                            @Override
+                            public void failed(ErrorCode code, String message) {
+                                names.completeExceptionally(new AssertionError(message));
+                            }
+                        });
+        assertEquals(List.of("free", "unpublished"), names.get(9, TimeUnit.SECONDS));
+    }
+
+    @Override
+    public Answer submit(Command command) {
+        throw new AssertionError("nothing is to be changed");
+    }
+
+    @Override
+    public Answer ask(Query query) {
+        return ((Query.ListVolumes) query).selection().after().isEmpty()
+                ? new Answer.Volumes(
+                        List.of(
+                                volume(1, "free", Publications.NONE),
+                                volume(2, "published", PUBLISHED)),
+                        List.of(),
+                        "published")
+                : new Answer.Volumes(List.of(volume(3, "unpublished", PUBLISHED.without("node"))));
+    }
+
+    @Override
+    public void close() {}
+}

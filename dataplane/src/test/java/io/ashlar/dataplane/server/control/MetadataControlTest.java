@@ -1,0 +1,148 @@
+package io.ashlar.dataplane.server.control;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.Holder;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+class MetadataControlTest {
+
+    private static final Holder SELF = new Holder(new ServerId("server-1"), 7);
+
+    /** A metadata client that is closed during a request. */
+    private static final class Closing implements MetadataClient {
+
+        private final CountDownLatch asked = new CountDownLatch(1);
+        private final CountDownLatch closed = new CountDownLatch(1);
+
+        @Override
+        public Answer submit(Command command) {
+            asked.countDown();
+            try {
+                closed.await();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+            throw new StorageException(ErrorCode.UNAVAILABLE, "does not answer");
+        }
+
+        @Override
+        public Answer ask(Query query) {
+            return submit(new Command.ReleaseLease(new VolumeId(1), SELF, 1));
+        }
+
+        @Override
+        public void close() {
+            closed.countDown();
+        }
+    }
+
+    /** Each request waits until the test lets it end; the first ones fail. */
+    private static final class Slow implements MetadataClient {
+        final BlockingQueue<Object> requests = new LinkedBlockingQueue<>();
+        final Semaphore ends = new Semaphore(0);
+        final AtomicInteger failures = new AtomicInteger();
+
+        private void arrive(Object request) {
+            requests.add(request);
+            ends.acquireUninterruptibly();
+            if (failures.getAndDecrement() > 0) {
+                throw new StorageException(ErrorCode.UNAVAILABLE, "does not answer");
+            }
+        }
+
+        @Override
+        public Answer submit(Command command) {
+            arrive(command);
+            return new Answer.Done();
+        }
+
+        @Override
+        public Answer ask(Query query) {
+            arrive(query);
+            return new Answer.Rejected(ErrorCode.NOT_FOUND, "no such volume");
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    @Test
+    void aCommandThatIsRepeatedDuringAnOutageHasOneRequestInFlightAndLogsOneLine()
+            throws InterruptedException {
+        Logger logger = (Logger) LoggerFactory.getLogger(MetadataControl.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.addAppender(lines);
+        Slow group = new Slow();
+        group.failures.set(2);
+        CountDownLatch answers = new CountDownLatch(50);
+        try (MetadataControl control = new MetadataControl(group, SELF)) {
+            for (int i = 0; i < 50; i++) {
+                control.submit(
+                        new Command.OriginCopied(new VolumeId(1), 1), _ -> answers.countDown());
+            }
+            group.ends.release(100);
+            answers.await();
+        } finally {
+            logger.detachAppender(lines);
+        }
+        assertEquals(3, group.requests.size());
+        assertEquals(1, lines.list.size());
+    }
+
+    @Test
+    void readsOfAVolumeThatGatherShareOneThatBeginsAfterThem() throws InterruptedException {
+        Slow group = new Slow();
+        CountDownLatch answers = new CountDownLatch(50);
+        try (MetadataControl control = new MetadataControl(group, SELF)) {
+            for (int i = 0; i < 50; i++) {
+                control.read(new VolumeId(1), _ -> answers.countDown());
+            }
+            group.ends.release(100);
+            answers.await();
+        }
+        assertEquals(2, group.requests.size());
+    }
+
+    @Test
+    void whatTheEndOfAServerInterruptsIsNoTroubleOfTheGroup() throws InterruptedException {
+        Logger logger = (Logger) LoggerFactory.getLogger(MetadataControl.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.addAppender(lines);
+        try {
+            Closing client = new Closing();
+            CompletableFuture<Answer> answer = new CompletableFuture<>();
+            MetadataControl control = new MetadataControl(client, SELF);
+            control.submit(new Command.ReleaseLease(new VolumeId(1), SELF, 1), answer::complete);
+            client.asked.await();
+            control.close();
+            client.close();
+            assertInstanceOf(Answer.Rejected.class, answer.join());
+            assertEquals(List.of(), lines.list);
+        } finally {
+            logger.detachAppender(lines);
+        }
+    }
+}

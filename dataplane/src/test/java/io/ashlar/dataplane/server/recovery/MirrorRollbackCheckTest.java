@@ -1,0 +1,118 @@
+package io.ashlar.dataplane.server.recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.dataplane.server.control.Notices;
+import io.ashlar.dataplane.shard.Devices;
+import io.ashlar.dataplane.shard.Placements;
+import io.ashlar.dataplane.store.log.DeviceFormat;
+import io.ashlar.dataplane.store.log.LogStore;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Notice;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.Holder;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Checks that the rollback check is repeated only for a reason, because it loads the metadata
+ * leader.
+ */
+final class MirrorRollbackCheckTest {
+    private static final ClusterId CLUSTER = new ClusterId(new UUID(1, 2));
+
+    private final Notices notices = new Notices();
+    private final List<Query> queries = new ArrayList<>();
+    private LogStore device;
+
+    @BeforeEach
+    void open(@TempDir Path directory) {
+        DeviceFormat.format(
+                directory, new DeviceId(new UUID(3, 4)), CLUSTER, ByteSize.parse("32MiB"));
+        device = LogStore.open(directory, CLUSTER);
+    }
+
+    @AfterEach
+    void close() {
+        device.close();
+    }
+
+    private MirrorRollbackCheck check(Answer answer) {
+        MetadataClient client =
+                new MetadataClient() {
+                    @Override
+                    public Answer submit(Command command) {
+                        throw new AssertionError(command);
+                    }
+
+                    @Override
+                    public Answer ask(Query query) {
+                        queries.add(query);
+                        return answer;
+                    }
+
+                    @Override
+                    public void close() {}
+                };
+        return new MirrorRollbackCheck(
+                new RollbackReports(client, new Holder(new ServerId("s"), 1)),
+                new Placements(List.of()),
+                new Devices(List.of(device)),
+                _ -> Path.of("d"),
+                notices);
+    }
+
+    private void serversChanged(long number) {
+        notices.heard(Optional.of(new Notice(false, number, 0)));
+    }
+
+    @Test
+    void aStartWalksEachDeviceOnceAndAgainWhenTheServersChange() {
+        MirrorRollbackCheck check = check(new Answer.InSyncMirrors(List.of(), 0));
+        check.run();
+        serversChanged(1);
+        check.run();
+
+        assertEquals(List.of(new Query.ListInSyncMirrors(device.device(), 0)), queries);
+        assertFalse(check.due());
+        serversChanged(2);
+        assertTrue(check.due());
+    }
+
+    @Test
+    void aLeaderOfAnEarlierVersionIsAskedOnce() {
+        MirrorRollbackCheck check = check(new Answer.Rejected(ErrorCode.WRONG_VERSION, "unknown"));
+        serversChanged(1);
+        check.run();
+
+        assertEquals(1, queries.size());
+        assertFalse(check.due());
+    }
+
+    @Test
+    void aWalkThatFailsStaysDue() {
+        MirrorRollbackCheck check = check(new Answer.Rejected(ErrorCode.UNAVAILABLE, "no leader"));
+        serversChanged(1);
+
+        assertThrows(StorageException.class, check::run);
+        assertTrue(check.due());
+    }
+}
