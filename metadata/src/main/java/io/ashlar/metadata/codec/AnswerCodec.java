@@ -18,8 +18,13 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 
-/** Encodes and decodes the answers inside replies. */
+/**
+ * Encodes and decodes the answers inside replies. {@link Kinds} converts them by name, so a new
+ * kind needs no code here. The cases below are frequent, or have an irregular encoding.
+ */
 final class AnswerCodec {
+
+    private static final Kinds<Answer> KINDS = new Kinds<>(Answer.class, Requests.Answer.class);
 
     private AnswerCodec() {}
 
@@ -29,24 +34,9 @@ final class AnswerCodec {
             case Answer.Done() -> p.getDoneBuilder();
             case Answer.Rejected a ->
                     p.getRejectedBuilder().setCode(a.code().number()).setMessage(a.message());
-            case Answer.Registered a -> p.setRegistered(IdCodec.uuid(a.cluster().value()));
             case Answer.Volume a -> p.setVolume(encode(a.view()));
-            case Answer.Snapshots a ->
-                    p.getSnapshotsBuilder()
-                            .addAllSnapshots(a.snapshots().stream().map(RowCodec::encode).toList());
-            case Answer.Space a -> p.setSpace(SpaceCodec.encode(a));
-            case Answer.MaintenanceStatus a -> p.setMaintenanceStatus(MaintenanceCodec.encode(a));
             case Answer.Subsystems a -> p.setSubsystems(NvmeCodec.encode(a));
             case Answer.Published a -> p.setPublished(NvmeCodec.encode(a));
-            case Answer.Tokens a -> p.setTokens(TokenCodec.encode(a));
-            case Answer.Operations a -> p.setOperations(OperationCodec.encode(a));
-            case Answer.Rewrites a -> p.setRewrites(RewriteCodec.encode(a));
-            case Answer.Holds a -> p.setHolds(HoldCodec.encode(a));
-            case Answer.Balance a -> p.setBalance(BalanceCodec.encode(a));
-            case Answer.Jobs a -> p.setJobs(JobRequestCodec.encode(a));
-            case Answer.Schedules a ->
-                    p.getSchedulesBuilder()
-                            .addAllSchedules(a.schedules().stream().map(RowCodec::encode).toList());
             case Answer.LeaseGranted a ->
                     p.getLeaseGrantedBuilder().setEpoch(a.epoch()).setView(encode(a.view()));
             case Answer.MembersChanged a -> p.setMembersChanged(encode(a));
@@ -57,24 +47,9 @@ final class AnswerCodec {
                             .setNext(a.next());
             case Answer.Servers a -> p.setServers(encode(a));
             case Answer.Heard a -> p.setHeard(encodeHeard(a));
-            case Answer.Handover a -> p.setHandover(encode(a));
-            case Answer.Reconnect a -> p.setReconnect(encode(a));
             case Answer.MirrorsOn a -> p.setMirrorsOn(SnapshotCodec.encode(a));
             case Answer.Status a -> p.setStatus(encode(a));
-            case Answer.News a ->
-                    p.getNewsBuilder()
-                            .addAllRows(a.rows().stream().map(NewsCodec::encode).toList())
-                            .setNext(a.next());
-            case Answer.TablePart a ->
-                    p.getTablePartBuilder()
-                            .addAllRows(a.rows().stream().map(TableRowCodec::encode).toList())
-                            .setLast(a.last());
-            case Answer.Mirrors a -> p.setMirrors(RecoveryCodec.encode(a));
-            case Answer.InSyncMirrors a ->
-                    p.getInSyncMirrorsBuilder()
-                            .addAllMirrors(RollbackCodec.encodeMirrors(a.mirrors()))
-                            .setNext(a.next());
-            case Answer.Abilities a -> p.getAbilitiesBuilder().setEvents(a.events());
+            default -> KINDS.encode(answer, p);
         }
         return p.build();
     }
@@ -86,7 +61,6 @@ final class AnswerCodec {
                     new Answer.Rejected(
                             ErrorCode.ofNumber(p.getRejected().getCode()),
                             p.getRejected().getMessage());
-            case REGISTERED -> new Answer.Registered(IdCodec.cluster(p.getRegistered()));
             case VOLUME -> new Answer.Volume(decode(p.getVolume()));
             case LEASE_GRANTED ->
                     new Answer.LeaseGranted(
@@ -101,47 +75,12 @@ final class AnswerCodec {
                             p.getVolumes().getNext());
             case SERVERS -> decode(p.getServers());
             case HEARD -> decodeHeard(p.getHeard());
-            case HANDOVER -> decode(p.getHandover());
-            case RECONNECT -> decode(p.getReconnect());
             case MIRRORS_ON -> SnapshotCodec.decode(p.getMirrorsOn());
-            case SNAPSHOTS ->
-                    new Answer.Snapshots(
-                            p.getSnapshots().getSnapshotsList().stream()
-                                    .map(RowCodec::decode)
-                                    .toList());
-            case SPACE -> SpaceCodec.decode(p.getSpace());
-            case MAINTENANCE_STATUS -> MaintenanceCodec.decode(p.getMaintenanceStatus());
             case SUBSYSTEMS -> NvmeCodec.decode(p.getSubsystems());
             case PUBLISHED -> NvmeCodec.published(p.getPublished());
-            case TOKENS -> TokenCodec.decode(p.getTokens());
-            case OPERATIONS -> OperationCodec.decode(p.getOperations());
-            case REWRITES -> RewriteCodec.decode(p.getRewrites());
-            case HOLDS -> HoldCodec.decode(p.getHolds());
-            case BALANCE -> BalanceCodec.decode(p.getBalance());
-            case JOBS -> JobRequestCodec.decode(p.getJobs());
-            case SCHEDULES ->
-                    new Answer.Schedules(
-                            p.getSchedules().getSchedulesList().stream()
-                                    .map(RowCodec::decode)
-                                    .toList());
             case STATUS -> decode(p.getStatus());
-            case NEWS ->
-                    new Answer.News(
-                            p.getNews().getRowsList().stream().map(NewsCodec::decode).toList(),
-                            p.getNews().getNext());
-            case TABLE_PART ->
-                    new Answer.TablePart(
-                            p.getTablePart().getRowsList().stream()
-                                    .map(TableRowCodec::decode)
-                                    .toList(),
-                            p.getTablePart().getLast());
-            case MIRRORS -> RecoveryCodec.decode(p.getMirrors());
-            case IN_SYNC_MIRRORS ->
-                    new Answer.InSyncMirrors(
-                            RollbackCodec.decodeMirrors(p.getInSyncMirrors().getMirrorsList()),
-                            p.getInSyncMirrors().getNext());
-            case ABILITIES -> new Answer.Abilities(p.getAbilities().getEvents());
             case KIND_NOT_SET -> throw Parsing.unknownKind("answer");
+            default -> KINDS.decode(p.getKindCase(), p);
         };
     }
 

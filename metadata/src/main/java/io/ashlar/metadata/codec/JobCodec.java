@@ -1,7 +1,6 @@
 package io.ashlar.metadata.codec;
 
 import io.ashlar.common.config.Period;
-import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.BackupTask;
@@ -22,7 +21,7 @@ public final class JobCodec {
                 .addAllVolumes(row.volumes().stream().map(VolumeId::value).toList())
                 .setEverySeconds(row.recurrence().every().seconds())
                 .setAtSeconds(row.recurrence().atSeconds())
-                .setState(encode(row.state()))
+                .setState(RecordMapper.encode(row.state(), Rows.JobState.class))
                 .setBackup(encode(row.task()))
                 .build();
     }
@@ -39,34 +38,7 @@ public final class JobCodec {
                 p.getVolumesList().stream().map(VolumeId::new).toList(),
                 new Recurrence(new Period(p.getEverySeconds()), p.getAtSeconds()),
                 task,
-                decode(p.getState()));
-    }
-
-    private static Rows.JobState encode(JobState state) {
-        return Rows.JobState.newBuilder()
-                .setEpoch(state.epoch())
-                .setRunner(state.runner())
-                .setRunnerName(state.runnerName())
-                .setRequested(state.requested())
-                .setCreatedMillis(state.createdMillis())
-                .setStartedMillis(state.startedMillis())
-                .setSucceededMillis(state.succeededMillis())
-                .setFailures(state.failures())
-                .setFailure(state.failure())
-                .build();
-    }
-
-    private static JobState decode(Rows.JobState p) {
-        return new JobState(
-                p.getEpoch(),
-                p.getRunner(),
-                p.getRunnerName(),
-                p.getRequested(),
-                p.getCreatedMillis(),
-                p.getStartedMillis(),
-                p.getSucceededMillis(),
-                p.getFailures(),
-                p.getFailure());
+                RecordMapper.decode(p.getState(), JobState.class));
     }
 
     static Rows.BackupTask encode(BackupTask task) {
@@ -95,36 +67,21 @@ public final class JobCodec {
 
     /** Converts to protobuf. */
     public static Rows.RunnerRow encode(RunnerRow row) {
-        return Rows.RunnerRow.newBuilder()
-                .setId(row.id())
-                .setName(row.name())
-                .setJob(row.job())
-                .build();
+        return RecordMapper.encode(row, Rows.RunnerRow.class);
     }
 
     /** Converts from protobuf. */
     public static RunnerRow decode(Rows.RunnerRow p) {
-        return new RunnerRow(p.getId(), p.getName(), p.getJob());
+        return RecordMapper.decode(p, RunnerRow.class);
     }
 
     /** Converts to protobuf. */
     public static Rows.BackupRow encode(BackupRow row) {
-        return Rows.BackupRow.newBuilder()
-                .setVolume(row.volume().value())
-                .setSnapshot(row.snapshot().value())
-                .setAtMillis(row.atMillis())
-                .setStore(row.store())
-                .setName(row.name())
-                .build();
+        return RecordMapper.encode(row, Rows.BackupRow.class);
     }
 
     /** Converts from protobuf. */
     public static BackupRow decode(Rows.BackupRow p) {
-        return new BackupRow(
-                new VolumeId(p.getVolume()),
-                new SnapshotId(p.getSnapshot()),
-                p.getAtMillis(),
-                p.getStore(),
-                p.getName());
+        return RecordMapper.decode(p, BackupRow.class);
     }
 }

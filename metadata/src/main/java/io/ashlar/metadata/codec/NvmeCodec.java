@@ -1,23 +1,18 @@
 package io.ashlar.metadata.codec;
 
-import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.PublicationNqn;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.event.Event;
-import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.PublishedSubsystem;
-import io.ashlar.metadata.proto.Events;
 import io.ashlar.metadata.proto.Requests;
 import io.ashlar.metadata.proto.Rows;
 import java.util.List;
 import java.util.Optional;
 
-/** Encodes and decodes the rows, commands, events and answers that concern NVMe. */
+/** Encodes and decodes NVMe ports, and the lists of subsystems. */
 final class NvmeCodec {
 
     private NvmeCodec() {}
@@ -31,40 +26,6 @@ final class NvmeCodec {
 
     static NvmePort decode(Rows.NvmePort p) {
         return new NvmePort(IdCodec.address(p.getAddress()), p.getSlot());
-    }
-
-    static Rows.NvmeAdvertisement advertisement(Holder process, Optional<HostPort> address) {
-        Rows.NvmeAdvertisement.Builder p =
-                Rows.NvmeAdvertisement.newBuilder().setProcess(IdCodec.holder(process));
-        address.ifPresent(at -> p.setAddress(IdCodec.address(at)));
-        return p.build();
-    }
-
-    static Command command(Rows.NvmeAdvertisement p) {
-        return new Command.AdvertiseNvme(IdCodec.holder(p.getProcess()), address(p));
-    }
-
-    static Event event(Rows.NvmeAdvertisement p) {
-        return new Event.NvmeAdvertised(IdCodec.holder(p.getProcess()), address(p));
-    }
-
-    private static Optional<HostPort> address(Rows.NvmeAdvertisement p) {
-        return p.hasAddress() ? Optional.of(IdCodec.address(p.getAddress())) : Optional.empty();
-    }
-
-    static Events.SnapshotPublished encode(Event.SnapshotPublished e) {
-        return Events.SnapshotPublished.newBuilder()
-                .setVolume(e.volume().value())
-                .setSnapshot(e.snapshot().value())
-                .setNext(RowCodec.encode(e.next()))
-                .build();
-    }
-
-    static Event decode(Events.SnapshotPublished p) {
-        return new Event.SnapshotPublished(
-                new VolumeId(p.getVolume()),
-                new SnapshotId(p.getSnapshot()),
-                RowCodec.decode(p.getNext()));
     }
 
     static Requests.Subsystems encode(Answer.Subsystems answer) {

@@ -6,7 +6,6 @@ import com.google.protobuf.Parser;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 
@@ -46,13 +45,5 @@ final class Parsing {
             throw unknownKind(what);
         }
         return values.get(number);
-    }
-
-    /** Returns a constant that is encoded as its name. */
-    static <E extends Enum<E>> E constant(E[] values, String name, String what) {
-        return Arrays.stream(values)
-                .filter(value -> value.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> unknownKind(what));
     }
 }

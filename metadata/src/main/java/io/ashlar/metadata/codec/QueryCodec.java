@@ -1,7 +1,6 @@
 package io.ashlar.metadata.codec;
 
 import io.ashlar.common.id.ServerId;
-import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumeSelection;
@@ -12,8 +11,13 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** Encodes and decodes queries and other read-only requests. */
+/**
+ * Encodes and decodes queries and other read-only requests. {@code Kinds} converts them by name, so
+ * a new kind needs no code here. The cases below are frequent, or have an irregular encoding.
+ */
 public final class QueryCodec {
+
+    private static final Kinds<Query> KINDS = new Kinds<>(Query.class, Requests.Query.class);
 
     private QueryCodec() {}
 
@@ -50,21 +54,9 @@ public final class QueryCodec {
                     p.setShowVolume(q.name()).setRetained(q.retained()).setFormer(q.former());
             case Query.ReadVolume q -> p.setReadVolume(q.volume().value());
             case Query.ListSnapshots q -> p.setListSnapshots(SnapshotCodec.encode(q));
-            case Query.AwaitSnapshots q ->
-                    p.getAwaitSnapshotsBuilder()
-                            .setGroup(q.group().value())
-                            .setStage(RowCodec.encode(q.stage()));
             case Query.ListSubsystems q -> p.setListSubsystems(q.hostNqn());
             case Query.ListPublished q -> p.setListSubsystems(q.hostNqn()).setNumbered(true);
             case Query.ShowFeatureLevel() -> p.getListAbilitiesBuilder();
-            case Query.ListTokens() -> p.getListTokensBuilder();
-            case Query.ListOperations q -> p.setListOperations(OperationCodec.encode(q));
-            case Query.ListRewrites q -> p.setListRewrites(RewriteCodec.encode(q));
-            case Query.ListHolds q -> p.setListHolds(HoldCodec.encode(q));
-            case Query.ListSchedules() -> p.getListSchedulesBuilder();
-            case Query.ShowBalance q -> p.setShowBalance(q.plan());
-            case Query.ListJobs q -> p.setListJobs(JobRequestCodec.encode(q));
-            case Query.RunnerHeartbeat q -> p.setRunnerHeartbeat(JobRequestCodec.encode(q));
             case Query.ListServers q -> p.getListServersBuilder().setDetails(q.details());
             case Query.ListMirrors q -> {
                 p.setListMirrors(q.server().name()).setIncremental(q.incremental());
@@ -75,25 +67,6 @@ public final class QueryCodec {
                     p.setMirrorsGone(q.mirrorsGone());
                 }
             }
-            case Query.ListNeglected q -> p.setListNeglected(q.server().name());
-            case Query.WantHandover q -> {
-                p.getWantHandoverBuilder().setVolume(q.volume());
-                q.to().ifPresent(to -> p.getWantHandoverBuilder().setTo(to.name()));
-            }
-            case Query.WantReconnect q ->
-                    p.getWantReconnectBuilder().setVolume(q.volume()).setNumber(q.number());
-            case Query.ShowSpace q -> p.setShowSpace(q.server().name());
-            case Query.ShowMaintenance q -> p.setShowMaintenance(q.server().name());
-            case Query.ListReplanned q -> p.setListReplanned(q.server().name());
-            case Query.ListOverrideCandidates q -> p.setListOverrideCandidates(q.server().name());
-            case Query.SelectNeededMirrors q -> p.setSelectNeededMirrors(RecoveryCodec.encode(q));
-            case Query.ListInSyncMirrors q ->
-                    p.getListInSyncMirrorsBuilder()
-                            .setDevice(IdCodec.device(q.device()))
-                            .setAfter(q.after());
-            case Query.ReadNews q -> p.getReadNewsBuilder().setFrom(q.from()).setMost(q.most());
-            case Query.CopyTables q ->
-                    p.getCopyTablesBuilder().setCopy(IdCodec.uuid(q.copy())).setPart(q.part());
             case Query.ShowStatus q -> p.getShowStatusBuilder().setBrief(q.brief());
             case Query.Heartbeat q -> {
                 p.getHeartbeatBuilder().setServer(q.server().name()).setNonce(q.nonce());
@@ -101,6 +74,7 @@ public final class QueryCodec {
                     p.getHeartbeatBuilder().setReport(ReportCodec.encode(q.report()));
                 }
             }
+            default -> KINDS.encode(query, p);
         }
     }
 
@@ -113,24 +87,11 @@ public final class QueryCodec {
                                     p.getShowVolume(), p.getRetained(), p.getFormer()));
             case READ_VOLUME -> new Ask.Of(new Query.ReadVolume(new VolumeId(p.getReadVolume())));
             case LIST_SNAPSHOTS -> new Ask.Of(SnapshotCodec.decode(p.getListSnapshots()));
-            case AWAIT_SNAPSHOTS ->
-                    new Ask.Of(
-                            new Query.AwaitSnapshots(
-                                    new SnapshotId(p.getAwaitSnapshots().getGroup()),
-                                    RowCodec.decode(p.getAwaitSnapshots().getStage())));
             case LIST_SUBSYSTEMS ->
                     new Ask.Of(
                             p.getNumbered()
                                     ? new Query.ListPublished(p.getListSubsystems())
                                     : new Query.ListSubsystems(p.getListSubsystems()));
-            case LIST_TOKENS -> new Ask.Of(new Query.ListTokens());
-            case LIST_OPERATIONS -> new Ask.Of(OperationCodec.decode(p.getListOperations()));
-            case LIST_REWRITES -> new Ask.Of(RewriteCodec.decode(p.getListRewrites()));
-            case LIST_HOLDS -> new Ask.Of(HoldCodec.decode(p.getListHolds()));
-            case LIST_SCHEDULES -> new Ask.Of(new Query.ListSchedules());
-            case SHOW_BALANCE -> new Ask.Of(new Query.ShowBalance(p.getShowBalance()));
-            case LIST_JOBS -> new Ask.Of(JobRequestCodec.decode(p.getListJobs()));
-            case RUNNER_HEARTBEAT -> new Ask.Of(JobRequestCodec.decode(p.getRunnerHeartbeat()));
             case LIST_SERVERS -> new Ask.Of(new Query.ListServers(p.getListServers().getDetails()));
             case LIST_MIRRORS ->
                     new Ask.Of(
@@ -139,33 +100,6 @@ public final class QueryCodec {
                                     p.hasSnapshotsEnded() ? p.getSnapshotsEnded() : -1,
                                     p.hasMirrorsGone() ? p.getMirrorsGone() : -1,
                                     p.getIncremental()));
-            case LIST_NEGLECTED ->
-                    new Ask.Of(new Query.ListNeglected(new ServerId(p.getListNeglected())));
-            case SHOW_SPACE -> new Ask.Of(new Query.ShowSpace(new ServerId(p.getShowSpace())));
-            case SHOW_MAINTENANCE ->
-                    new Ask.Of(new Query.ShowMaintenance(new ServerId(p.getShowMaintenance())));
-            case LIST_REPLANNED ->
-                    new Ask.Of(new Query.ListReplanned(new ServerId(p.getListReplanned())));
-            case LIST_OVERRIDE_CANDIDATES ->
-                    new Ask.Of(
-                            new Query.ListOverrideCandidates(
-                                    new ServerId(p.getListOverrideCandidates())));
-            case SELECT_NEEDED_MIRRORS ->
-                    new Ask.Of(RecoveryCodec.decode(p.getSelectNeededMirrors()));
-            case LIST_IN_SYNC_MIRRORS ->
-                    new Ask.Of(
-                            new Query.ListInSyncMirrors(
-                                    IdCodec.device(p.getListInSyncMirrors().getDevice()),
-                                    p.getListInSyncMirrors().getAfter()));
-            case READ_NEWS ->
-                    new Ask.Of(
-                            new Query.ReadNews(
-                                    p.getReadNews().getFrom(), p.getReadNews().getMost()));
-            case COPY_TABLES ->
-                    new Ask.Of(
-                            new Query.CopyTables(
-                                    IdCodec.uuid(p.getCopyTables().getCopy()),
-                                    p.getCopyTables().getPart()));
             case SHOW_STATUS -> new Ask.Of(new Query.ShowStatus(p.getShowStatus().getBrief()));
             case HEARTBEAT ->
                     new Ask.Of(
@@ -173,22 +107,11 @@ public final class QueryCodec {
                                     new ServerId(p.getHeartbeat().getServer()),
                                     p.getHeartbeat().getNonce(),
                                     ReportCodec.decode(p.getHeartbeat().getReport())));
-            case WANT_HANDOVER ->
-                    new Ask.Of(
-                            new Query.WantHandover(
-                                    p.getWantHandover().getVolume(),
-                                    p.getWantHandover().hasTo()
-                                            ? Optional.of(new ServerId(p.getWantHandover().getTo()))
-                                            : Optional.empty()));
-            case WANT_RECONNECT ->
-                    new Ask.Of(
-                            new Query.WantReconnect(
-                                    p.getWantReconnect().getVolume(),
-                                    p.getWantReconnect().getNumber()));
             case DECIDE -> new Ask.Decide(CommandCodec.decode(p.getDecide()));
             case LOCATE -> new Ask.Locate();
             case LIST_ABILITIES -> new Ask.Abilities();
             case KIND_NOT_SET -> throw Parsing.unknownKind("query");
+            default -> new Ask.Of(KINDS.decode(p.getKindCase(), p));
         };
     }
 

@@ -6,6 +6,8 @@ import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.MirrorCheck;
+import io.ashlar.metadata.model.MirrorContent;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
@@ -13,8 +15,13 @@ import io.ashlar.metadata.model.SpaceDemand;
 import io.ashlar.metadata.model.UnreadableRange;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.proto.Requests;
+import io.ashlar.metadata.proto.internal.Space;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Encodes and decodes the heartbeat reports of servers, and the problems derived from them. */
 final class ReportCodec {
@@ -84,9 +91,9 @@ final class ReportCodec {
 
     private static Requests.ServerLoad encode(ServerLoad load) {
         Requests.ServerLoad.Builder p = Requests.ServerLoad.newBuilder().setCopying(load.copying());
-        load.check().map(RecoveryCodec::encode).ifPresent(p::setCheck);
+        load.check().map(ReportCodec::encode).ifPresent(p::setCheck);
         if (!load.demand().equals(SpaceDemand.NONE)) {
-            p.setDemand(SpaceCodec.encode(load.demand()));
+            p.setDemand(RecordMapper.encode(load.demand(), Space.SpaceDemand.class));
         }
         for (ServerLoad.DeviceLatency d : load.devices()) {
             p.addDevicesBuilder()
@@ -136,8 +143,10 @@ final class ReportCodec {
                                         r.getLength(),
                                         r.getInherited()))
                         .toList(),
-                SpaceCodec.decode(p.getDemand()),
-                p.hasCheck() ? Optional.of(RecoveryCodec.decode(p.getCheck())) : Optional.empty());
+                p.hasDemand()
+                        ? RecordMapper.decode(p.getDemand(), SpaceDemand.class)
+                        : SpaceDemand.NONE,
+                p.hasCheck() ? Optional.of(decode(p.getCheck())) : Optional.empty());
     }
 
     private static ServerReport.VolumeUse decode(Requests.VolumeUse p) {
@@ -173,5 +182,35 @@ final class ReportCodec {
 
     static Problem decode(Requests.Problem p) {
         return new Problem(p.getKind(), p.getSubject(), p.getMessage());
+    }
+
+    private static Requests.MirrorCheck encode(MirrorCheck check) {
+        Requests.MirrorCheck.Builder p = Requests.MirrorCheck.newBuilder();
+        check.devices().forEach(device -> p.addDevices(IdCodec.device(device)));
+        new TreeMap<>(check.candidates())
+                .forEach((mirror, content) -> {
+                    switch (content) {
+                        case COMPLETE -> p.addComplete(mirror.value());
+                        case INHERITING -> p.addInheriting(mirror.value());
+                        case PARTIAL -> p.addPartial(mirror.value());
+                        case MISSING -> p.addMissing(mirror.value());
+                    }
+                });
+        return p.build();
+    }
+
+    private static MirrorCheck decode(Requests.MirrorCheck p) {
+        Map<MirrorId, MirrorContent> candidates = new HashMap<>();
+        add(candidates, p.getCompleteList(), MirrorContent.COMPLETE);
+        add(candidates, p.getInheritingList(), MirrorContent.INHERITING);
+        add(candidates, p.getPartialList(), MirrorContent.PARTIAL);
+        add(candidates, p.getMissingList(), MirrorContent.MISSING);
+        return new MirrorCheck(
+                p.getDevicesList().stream().map(IdCodec::device).collect(toSet()), candidates);
+    }
+
+    private static void add(
+            Map<MirrorId, MirrorContent> to, List<Long> ids, MirrorContent content) {
+        ids.forEach(id -> to.put(new MirrorId(id), content));
     }
 }

@@ -1,12 +1,9 @@
 package io.ashlar.metadata.codec;
 
 import io.ashlar.common.id.ExtentId;
-import io.ashlar.common.id.MirrorId;
-import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.FlushedPosition;
-import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.proto.Rows;
 import java.util.List;
 
@@ -54,29 +51,6 @@ final class RollbackCodec {
                                 new ExtentId(p.getExtent()),
                                 p.getLeaseEpoch(),
                                 decode(p.getPosition())))
-                .toList();
-    }
-
-    static List<Rows.InSyncMirror> encodeMirrors(List<InSyncMirror> mirrors) {
-        return mirrors.stream()
-                .map(m ->
-                        Rows.InSyncMirror.newBuilder()
-                                .setMirror(m.mirror().value())
-                                .setVolume(m.volume().value())
-                                .setSetVersion(m.setVersion())
-                                .setFlushed(encode(m.flushed()))
-                                .build())
-                .toList();
-    }
-
-    static List<InSyncMirror> decodeMirrors(List<Rows.InSyncMirror> mirrors) {
-        return mirrors.stream()
-                .map(p ->
-                        new InSyncMirror(
-                                new MirrorId(p.getMirror()),
-                                new VolumeId(p.getVolume()),
-                                p.getSetVersion(),
-                                decode(p.getFlushed())))
                 .toList();
     }
 }

@@ -267,7 +267,7 @@ public final class RowCodec {
                 new SnapshotId(p.getFirst()), p.getSize(), decode(p.getStage()), p.getEpoch());
     }
 
-    static Rows.SnapshotStage encode(SnapshotGroup.Stage stage) {
+    private static Rows.SnapshotStage encode(SnapshotGroup.Stage stage) {
         return switch (stage) {
             case PLANNED -> Rows.SnapshotStage.SNAPSHOT_STAGE_PLANNED;
             case READY -> Rows.SnapshotStage.SNAPSHOT_STAGE_READY;
@@ -277,7 +277,7 @@ public final class RowCodec {
         };
     }
 
-    static SnapshotGroup.Stage decode(Rows.SnapshotStage p) {
+    private static SnapshotGroup.Stage decode(Rows.SnapshotStage p) {
         return switch (p) {
             case SNAPSHOT_STAGE_PLANNED -> SnapshotGroup.Stage.PLANNED;
             case SNAPSHOT_STAGE_READY -> SnapshotGroup.Stage.READY;
@@ -416,14 +416,14 @@ public final class RowCodec {
                 p.getSlow());
     }
 
-    static Rows.DeviceState encode(DeviceState state) {
+    private static Rows.DeviceState encode(DeviceState state) {
         return switch (state) {
             case ONLINE -> Rows.DeviceState.DEVICE_STATE_ONLINE;
             case FAILED -> Rows.DeviceState.DEVICE_STATE_FAILED;
         };
     }
 
-    static DeviceState decode(Rows.DeviceState p) {
+    private static DeviceState decode(Rows.DeviceState p) {
         return switch (p) {
             case DEVICE_STATE_ONLINE -> DeviceState.ONLINE;
             case DEVICE_STATE_FAILED -> DeviceState.FAILED;

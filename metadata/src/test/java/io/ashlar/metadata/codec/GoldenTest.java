@@ -1,6 +1,7 @@
 package io.ashlar.metadata.codec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -24,13 +25,16 @@ import io.ashlar.metadata.catalog.Planner;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -106,8 +110,55 @@ class GoldenTest {
     void thereIsASampleOfEveryKind() {
         assertEquals(Event.class.getPermittedSubclasses().length, kinds(Samples.events()));
         assertEquals(Command.class.getPermittedSubclasses().length, kinds(Samples.commands()));
+        assertEquals(TableRow.class.getPermittedSubclasses().length, kinds(sampledRows()));
         assertEquals(Reply.class.getPermittedSubclasses().length, kinds(Samples.replies()));
         assertEquals(Ask.class.getPermittedSubclasses().length, kinds(Samples.asks()));
+    }
+
+    /** The compiler does not check that a record has a message. */
+    @Test
+    void everyQueryAndAnswerHasASample() {
+        // SpaceCodecTest and the next test have the others.
+        Set<Class<?>> sampled =
+                new HashSet<>(
+                        Set.of(
+                                Query.ShowSpace.class,
+                                Answer.Space.class,
+                                Query.ShowFeatureLevel.class));
+        for (Ask ask : Samples.asks()) {
+            if (ask instanceof Ask.Of(Query query)) {
+                sampled.add(query.getClass());
+            }
+        }
+        for (Reply reply : Samples.replies()) {
+            if (reply instanceof Reply.Answered(Answer answer)) {
+                sampled.add(answer.getClass());
+            }
+        }
+
+        assertEquals(
+                List.of(),
+                Stream.of(Query.class, Answer.class)
+                        .flatMap(type -> Stream.of(type.getPermittedSubclasses()))
+                        .filter(kind -> !sampled.contains(kind))
+                        .toList());
+    }
+
+    @Test
+    void theQueryForTheFeatureLevelIsTheOneThatPeersSendEachOther() {
+        assertArrayEquals(
+                QueryCodec.toBytes(new Ask.Abilities()),
+                QueryCodec.toBytes(new Ask.Of(new Query.ShowFeatureLevel())));
+    }
+
+    private static List<TableRow> sampledRows() {
+        List<TableRow> rows = new ArrayList<>();
+        for (Reply reply : Samples.replies()) {
+            if (reply instanceof Reply.Answered(Answer.TablePart part)) {
+                rows.addAll(part.rows());
+            }
+        }
+        return rows;
     }
 
     private static long kinds(List<?> samples) {
