@@ -16,6 +16,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.VolumeView;
@@ -185,6 +186,11 @@ class GroupTest {
                 assertInstanceOf(Answer.Servers.class, one.ask(new Query.ListServers()));
             }
         }
+    }
+
+    @Test
+    void tellsAClientItsFeatureLevel() {
+        assertEquals(new Answer.Abilities(Event.LEVEL), client.ask(new Query.ShowFeatureLevel()));
     }
 
     @Test

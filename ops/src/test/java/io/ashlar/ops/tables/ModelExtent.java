@@ -212,9 +212,8 @@ final class ModelExtent {
                 inSync.add(copy.id);
                 setVersion++;
                 if (!chance(4)) {
-                    tell(
-                            copy); // unless the message is lost, or the coordinator is of an
-                                   // earlier release
+                    tell(copy); // unless the message is lost, or the coordinator is of an
+                    // earlier release
                 }
                 return;
             }
