@@ -67,7 +67,7 @@ public sealed interface Event {
     /**
      * The highest feature level that this version can apply, for events and for {@link Stamped}.
      */
-    int LEVEL = Feature.latestPeerLevel();
+    int LEVEL = 9;
 
     // The following constants are released. New code uses Feature.
 

@@ -59,4 +59,11 @@ class FeatureTest {
                         .map(Feature::serverLevel)
                         .toList());
     }
+
+    /** Both were released as compile-time constants, so they cannot be computed. */
+    @Test
+    void thisVersionHasTheLatestLevels() {
+        assertEquals(Feature.latestPeerLevel(), Event.LEVEL);
+        assertEquals(Feature.latestServerLevel(), ServerReport.ABILITIES);
+    }
 }

@@ -53,6 +53,7 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         name = "ashlar",
         description = "Distributed, mirrored block storage over NBD.",
+        version = "ashlar " + Version.CURRENT,
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,
         sortOptions = false)
@@ -179,7 +180,7 @@ public final class Ashlar {
         // No option needs picocli's converters for these types, and loading them takes time.
         System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
         CommandLine ashlar = new CommandLine(new Ashlar(session));
-        ashlar.getCommandSpec().version("ashlar " + Version.CURRENT);
+
         Subcommands.neededFor(arguments, session, devClusters, out, err)
                 .forEach(ashlar::addSubcommand);
         ashlar.registerConverter(ByteSize.class, strictly(ByteSize::parse))
