@@ -6,7 +6,7 @@ import json
 import threading
 import time
 
-import parts
+import shared_root
 from cluster import Failed, run
 from guest import Guest
 from stage import QemuIo, Writing, recipe
@@ -16,9 +16,8 @@ SCENARIOS = {}
 # A JVM starts in an emulated machine.
 START_SECONDS = 240
 
-NETWORK = ("-netdev", "user,id=net", "-device", "virtio-net-pci,netdev=net")
-# How a guest reaches this machine's loopback interface.
-OUTSIDE = "10.0.2.2"
+# The options of the cluster that most scenarios share.
+SHARED_CLUSTER = ("--netns", "--nvme")
 
 
 class Scenario:
@@ -111,17 +110,15 @@ def qemu_io(stage):
         client.close()
 
 
-@scenario(sabotage=("nobody replaces dead connections", r"not within \d+ s: round"))
+@scenario(*SHARED_CLUSTER, sabotage=("nobody replaces dead connections", r"not within \d+ s: round"))
 def kernel_driver(stage):
     """the kernel's NBD driver in a guest, kept attached by 'ashlar attach': the volume grows, the server
     that the disk is attached to is killed and stays dead, then the helper itself, then the next server"""
     cluster = stage.cluster
     stage.file_system(64)
-    servers = ",".join(f"{OUTSIDE}:{stage.address(server)[1]}" for server in cluster.servers)
+    servers = ",".join("{}:{}".format(*stage.address(server)) for server in cluster.servers)
     attach = " ".join(recipe("ashlar attach VOLUME", volume=stage.volume, servers=servers)[1:])
-    guest = Guest(stage.directory, memory=768, processors=2, extra=parts.java(), devices=NETWORK)
-    try:
-        stage.say(f"{guest.greeting}, up after {guest.boot_seconds:.1f} s")
+    with shared_root.boot(stage) as guest:
         began = time.monotonic()
         said = guest.do(attach, START_SECONDS)
         stage.say(f"{said[-1]}, after {time.monotonic() - began:.1f} s")
@@ -158,8 +155,6 @@ def kernel_driver(stage):
         guest.do("umount /disk && (ashlar detach /dev/nbd0)", START_SECONDS)
         guest.await_aside("detached /dev/nbd0")
         guest.power_off()
-    finally:
-        guest.close()
     cluster.restart("server-2")
     stage.check_file_system()
     stage.say(f"{files} files are what was written last; writable to the end; no error in the guest's "

@@ -2,9 +2,10 @@
 
 import concurrent.futures
 
-from attached import scenario
+from attached import SHARED_CLUSTER, scenario
 from cluster import Failed, until
-from kubelet import BLOCK, EXT4, LIMIT, READ_ONLY_BLOCK, Claim, Kubelet, Refused, node
+from kubelet import BLOCK, EXT4, READ_ONLY_BLOCK, Claim, Kubelet, Refused, node
+from shared_root import LIMIT
 from stage import Stage
 
 MANY = 100
@@ -12,12 +13,12 @@ LOAD_MODULE = "insmod /modules/nbd.ko"
 WRITE = "dd if=/dev/urandom bs=4096 count=1 oflag=direct conv=notrunc,fsync status=none of="
 
 
-@scenario("--netns", slow=True)
+@scenario(*SHARED_CLUSTER)
 def csi_node(stage: Stage) -> None:
     """the CSI node plugin in a guest: staging without the NBD module, read-only and writable
     volumes on one device, growth, and a writer that outlasts killed servers and plugins"""
     with node(stage) as kubelet:
-        shared = kubelet.claim("shared", 16, READ_ONLY_BLOCK)
+        shared = kubelet.claim(f"{stage.volume}-shared", 16, READ_ONLY_BLOCK)
         refuses_to_stage(stage, kubelet, shared, "run 'modprobe nbd'")
         kubelet.do(LOAD_MODULE)
         if not stage.quick:
@@ -40,7 +41,9 @@ def csi_node(stage: Stage) -> None:
         kubelet.grow(data, 128)
         kubelet.do("await_writes && [ $(($(stat -f -c '%b * %S' /disk) >> 20)) -gt 100 ]")
         stage.say("the file system has grown while it was written")
-        survives_failures(stage, kubelet)
+        survives_a_killed_server(stage, kubelet)
+        if not stage.quick:
+            survives_plugin_restarts(stage, kubelet)
 
         kubelet.do("stop_writer && verify && umount /disk")
         kubelet.release(data)
@@ -62,14 +65,15 @@ def refuses_to_stage(stage: Stage, kubelet: Kubelet, claim: Claim, message: str)
     kubelet.do("[ $(awk '$2 == 16' /proc/net/netlink | wc -l) = 1 ]")
 
 
-def survives_failures(stage: Stage, kubelet: Kubelet) -> None:
-    if not stage.quick:
-        killed = kill_connected_server(stage, kubelet)
-        kubelet.do("await_writes")
-        stage.say(f"writes continue after kill -9 of {killed}")
-        restart(stage, killed)
+def survives_a_killed_server(stage: Stage, kubelet: Kubelet) -> None:
+    killed = kill_connected_server(stage, kubelet)
+    kubelet.do("await_writes")
+    stage.say(f"writes continue after kill -9 of {killed}")
+    restart(stage, killed)
 
-    raw = kubelet.claim("raw", 16, BLOCK)
+
+def survives_plugin_restarts(stage: Stage, kubelet: Kubelet) -> None:
+    raw = kubelet.claim(f"{stage.volume}-raw", 16, BLOCK)
     writable = kubelet.use(raw)
     read_only = kubelet.publish(raw, "reader", read_only=True)
     kubelet.do("stop_plugin KILL && await_writes")
@@ -107,7 +111,7 @@ def restart(stage: Stage, server: str) -> None:
 
 
 def releases_a_fenced_volume(stage: Stage, kubelet: Kubelet) -> None:
-    claim = kubelet.claim("fenced", 16, BLOCK)
+    claim = kubelet.claim(f"{stage.volume}-fenced", 16, BLOCK)
     disk = kubelet.use(claim)
     kubelet.revoke(claim)
     kubelet.do(f"exec 4<{disk}; {WRITE}{disk} & blocked=$!")

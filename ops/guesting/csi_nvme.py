@@ -3,7 +3,8 @@
 from attached import scenario
 from cluster import until
 from csi_node import WRITE, restart
-from kubelet import BLOCK, EXT4, LIMIT, READ_ONLY_BLOCK, Claim, Kubelet, node
+from kubelet import BLOCK, EXT4, READ_ONLY_BLOCK, Claim, Kubelet, node
+from shared_root import LIMIT
 from stage import Stage
 
 READ = "dd of=/dev/null bs=4096 count=1 iflag=direct status=none if="

@@ -10,6 +10,11 @@ import parts
 from cluster import Failed, until
 
 BOOT_SECONDS = 240
+KERNEL_OPTIONS = " ".join((
+    "console=ttyS0 quiet loglevel=6 panic=-1",
+    "mitigations=off init_on_alloc=0",
+    "norandmaps",  # at fixed addresses, qemu can reuse the code that it has translated
+    "tsc=reliable"))  # on a busy machine, the kernel would change to a slower clock
 
 
 class Guest:
@@ -25,7 +30,7 @@ class Guest:
         words = ["setpriv", "--pdeathsig", "KILL", "qemu-system-x86_64", "-accel", "tcg", "-cpu", "max",
                  "-m", memory, "-smp", processors, "-nodefaults", "-no-user-config", "-no-reboot",
                  "-display", "none", "-kernel", parts.kernel(linux), "-initrd", archive,
-                 "-append", "console=ttyS0 quiet loglevel=6 panic=-1",
+                 "-append", KERNEL_OPTIONS,
                  "-serial", f"file:{self.kernel_log}", "-serial", "stdio", *devices,
                  *(("-incoming", f"unix:{incoming}") if incoming else ())]
         self.pending = b""

@@ -3,25 +3,22 @@
 import contextlib
 import dataclasses
 import pathlib
-import shutil
 import socket
-import subprocess
 import sys
 import tempfile
 import time
 from collections.abc import Iterator
 
 import parts
-from cluster import Failed, until
+from cluster import Failed
 from guest import Guest
+from shared_root import LIMIT, background, boot
 from stage import Stage
 
 sys.path.insert(0, str(parts.OPS))
 
 from harness.protobuf import Message, Value, encode  # noqa: E402
 
-LIMIT = 240  # seconds; a JVM starts in an emulated machine
-MEMORY_MIB = 1024
 PLUGIN_PORT = 10000
 
 WRITER, READER = 1, 3  # SINGLE_NODE_WRITER and MULTI_NODE_READER_ONLY
@@ -82,7 +79,7 @@ class Kubelet:
         return "\n".join(self.guest.do(command, LIMIT))
 
     def start_plugin(self) -> None:
-        self.do(f"start_plugin {parts.jdk()} {self.metadata} {self.attach}")
+        self.do(f"start_plugin {self.metadata} {self.attach}")
 
     def claim(self, volume: str, mib: int, capability: bytes) -> Claim:
         call(self.controller, "Controller/CreateVolume",
@@ -133,21 +130,6 @@ class Kubelet:
         self.revoke(claim)
 
 
-@contextlib.contextmanager
-def background(log: pathlib.Path, ready: pathlib.Path, *command: object) -> Iterator[None]:
-    """Runs a program for the length of the block, which begins when the file `ready` exists."""
-    words = ["setpriv", "--pdeathsig", "KILL", *map(str, command)]
-    with log.open("wb") as output, subprocess.Popen(words, stdout=output, stderr=output) as process:
-        try:
-            until(f"{command[0]} starts", lambda: ready.exists() or process.poll() is not None,
-                  LIMIT)
-            if not ready.exists():
-                raise Failed(f"{command[0]} exited with {process.returncode}; see {log}")
-            yield
-        finally:
-            process.terminate()
-
-
 def free_port() -> int:
     with socket.create_server(("127.0.0.1", 0)) as probe:
         return int(probe.getsockname()[1])
@@ -156,32 +138,19 @@ def free_port() -> int:
 @contextlib.contextmanager
 def node(stage: Stage, nvme: bool = False) -> Iterator[Kubelet]:
     """Boots a node that has not loaded the NBD module, and starts its plugin."""
-    virtiofsd = shutil.which("virtiofsd", path="/usr/libexec:/usr/lib/qemu")
-    if not virtiofsd:
-        raise Failed("virtiofsd is missing: install the package virtiofsd or qemu-system-common")
     metadata = stage.cluster.env["metadata"]
     with contextlib.ExitStack() as stack:
         scratch = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
-        controller, root = f"unix://{scratch}/csi.sock", scratch / "root.sock"
+        controller = f"unix://{scratch}/csi.sock"
         stack.enter_context(background(
             stage.directory / "controller.log", scratch / "ready", parts.OPS / "bin" / "ashlar",
             "--metadata", metadata, "csi", "--mode", "controller", "--endpoint", controller,
             "--ready-file", scratch / "ready"))
-        stack.enter_context(background(
-            stage.directory / "virtiofsd.log", root, virtiofsd, f"--socket-path={root}",
-            "-o", "source=/", "-o", "cache=always", "-o", "sandbox=chroot"))
         plugin = f"127.0.0.1:{free_port()}"
-        guest = stack.enter_context(contextlib.closing(Guest(
-            stage.directory, memory=MEMORY_MIB, processors=2,
-            extra=[(parts.HERE / "node.sh", "/node.sh")], modules=("nvme_tcp",) if nvme else (),
-            devices=("-netdev", f"user,id=net,hostfwd=tcp:{plugin}-:{PLUGIN_PORT}",
-                     "-device", "virtio-net-pci,netdev=net",
-                     "-object", f"memory-backend-memfd,id=memory,size={MEMORY_MIB}M,share=on",
-                     "-numa", "node,memdev=memory",
-                     "-chardev", f"socket,id=root,path={root}",
-                     "-device", "vhost-user-fs-pci,chardev=root,tag=host"))))
+        guest = stack.enter_context(boot(
+            stage, ("nvme_tcp",) if nvme else (), f",hostfwd=tcp:{plugin}-:{PLUGIN_PORT}"))
         kubelet = Kubelet(guest, metadata, controller, plugin, nvme)
-        kubelet.do(f". /node.sh && prepare_node {parts.OPS}")
+        kubelet.do(f"rmmod nbd && forward_to_plugin {PLUGIN_PORT}")
         kubelet.start_plugin()
-        stage.say(f"{guest.greeting}; the node plugin serves")
+        stage.say("the node plugin serves")
         yield kubelet

@@ -1,12 +1,11 @@
 # shellcheck shell=dash
-# The functions of a guest that acts as a Kubernetes node. init's shell sources this file. Programs
-# come from the host's root file system, which is mounted read-only at /host.
+# The functions of a guest that runs 'ashlar attach' or the CSI node plugin. init's shell sources this
+# file. Programs come from the host's root file system, which is mounted read-only at /host.
 
-# Prepares the node without the NBD module. $1 is the ops directory.
+# $1 is the ops directory, and $2 the JDK.
 prepare_node() {
-  ops=$1
-  rmmod nbd &&
-    ip link set lo up &&
+  ops=$1 jdk=$2
+  ip link set lo up &&
     ip link set eth0 up &&
     ip address add 10.0.2.15/24 dev eth0 &&
     ip route add default via 10.0.2.2 &&
@@ -18,20 +17,43 @@ prepare_node() {
     ln -s /proc/self/fd /dev/fd &&
     mount -t tmpfs tmpfs /host/run &&
     mount --make-shared / &&
-    mount --make-shared /host/run || return
-  on_node python3 -IS "$ops/guesting/forward.py" 10000 /run/csi.sock >/dev/ttyS0 2>&1 &
+    mount --make-shared /host/run
 }
 
 on_node() {
-  exec chroot /host /usr/bin/env PATH=/usr/sbin:/usr/bin TMPDIR=/run ASHLAR_BUILD=never "$@"
+  exec chroot /host /usr/bin/env PATH=/usr/sbin:/usr/bin TMPDIR=/run ASHLAR_BUILD=never \
+    JAVA25_HOME="$jdk" "$@"
 }
 
-# Starts the node plugin in a mount namespace of its own, like a container. $1 is the JDK, $2 the
-# metadata group and $3 the way to attach. Its log goes to the kernel's console.
+ashlar() {
+  on_node "$ops/bin/ashlar" "$@"
+}
+
+# Starts 'ashlar attach' in the background, and prints its first line. Later lines have the prefix
+# "attach: ".
+attach() {
+  local line
+  rm -f /tmp/said
+  mkfifo /tmp/said
+  ashlar attach "$@" >/tmp/said 2>&1 &
+  # shellcheck disable=SC2034 # the test kills it
+  attached=$!
+  exec 3</tmp/said
+  read -r line <&3 && echo "$line"
+  while read -r line <&3; do echo "attach: $line"; done &
+}
+
+# $1 is the TCP port at which the test calls the plugin.
+forward_to_plugin() {
+  on_node python3 -IS "$ops/guesting/forward.py" "$1" /run/csi.sock >/dev/ttyS0 2>&1 &
+}
+
+# Starts the node plugin in a mount namespace of its own, like a container. $1 is the metadata group
+# and $2 the way to attach. Its log goes to the kernel's console.
 start_plugin() {
   rm -f /host/run/ready
-  on_node JAVA25_HOME="$1" unshare --mount --propagation unchanged \
-    "$ops/bin/ashlar" --metadata "$2" csi --mode node --node guest --attach "$3" \
+  on_node unshare --mount --propagation unchanged \
+    "$ops/bin/ashlar" --metadata "$1" csi --mode node --node guest --attach "$2" \
     --endpoint unix:///run/csi.sock --ready-file /run/ready >/dev/ttyS0 2>&1 </dev/null &
   plugin=$!
   until [ -e /host/run/ready ]; do

@@ -82,15 +82,19 @@ renice_workers() {
   done 2>/dev/null
 }
 
-# Starts fio in the background. It ignores SIGPIPE, which Linux's driver raises in the submitting
+# Programs that start from now on ignore SIGPIPE, which Linux's driver raises in the submitting
 # thread if a path's connection is reset while that thread sends a command.
-start_fio() {
+prepare_for_load() {
   renice_workers
+  trap '' PIPE
+}
+
+# Starts fio in the background.
+start_fio() {
+  prepare_for_load
   rm -f /tmp/stop
-  (
-    trap '' PIPE
-    exec fio --output-format=json --output=/tmp/fio.json --trigger-file=/tmp/stop "$@"
-  ) >/tmp/fio.log 2>&1 </dev/null &
+  fio --output-format=json --output=/tmp/fio.json --trigger-file=/tmp/stop "$@" \
+    >/tmp/fio.log 2>&1 </dev/null &
   fio=$!
 }
 

@@ -3,9 +3,9 @@
 import pathlib
 import signal
 
-from attached import scenario
+from attached import SHARED_CLUSTER, scenario
 from cluster import Failed, until
-from nvme_host import CLUSTER, DIGESTS, HOST_NQN, LIMIT, Host, boot
+from nvme_host import DIGESTS, HOST_NQN, LIMIT, Host, boot
 from stage import Stage
 
 SECRETS = "nvme.secrets"
@@ -17,7 +17,7 @@ def secrets_option(scratch: pathlib.Path) -> str:
     return f"--server-option=--nvme-secrets={scratch / SECRETS}"
 
 
-@scenario(*CLUSTER, secrets_option, slow=True)
+@scenario(*SHARED_CLUSTER, secrets_option, slow=True)
 def nvme_auth(stage: Stage) -> None:
     """DH-HMAC-CHAP with every form of secret, in one and in both directions; a missing or wrong
     secret is refused; a secret is replaced while the guest is connected"""

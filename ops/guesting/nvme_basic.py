@@ -2,9 +2,9 @@
 
 import contextlib
 
-from attached import scenario
+from attached import SHARED_CLUSTER, scenario
 from cluster import Failed, until
-from nvme_host import CLUSTER, LIMIT, POLL_SECONDS, Host, Publication, boot, bridge_address
+from nvme_host import LIMIT, POLL_SECONDS, Host, Publication, boot, bridge_address
 from nvme_relay import Relay
 from stage import Stage, Writing
 
@@ -12,9 +12,11 @@ MIB = 1 << 20
 # No keep-alive timer may end the delayed path, since that would hide a missing fence.
 LATE_WRITE_OPTIONS = "--keep-alive-tmo 600 --reconnect-delay 1"
 IO_TIMEOUT_MILLIS = 2000
+# A busy machine must not end a path. The connections of a killed server close at once.
+OPTIONS = "--keep-alive-tmo 600"
 
 
-@scenario(*CLUSTER, slow=True,
+@scenario(*SHARED_CLUSTER,
           sabotage=("the relay answers the challenge for the host",
                     r"block \d holds A instead of B"))
 def nvme(stage: Stage) -> None:
@@ -24,7 +26,7 @@ def nvme(stage: Stage) -> None:
         volume = host.create(stage.volume, 64)
         survives_late_writes(stage, host, volume)
 
-        host.connect_all(volume)
+        host.connect_all(volume, OPTIONS)
         disk = host.disk(volume)
         holder = host.holder(volume)
         host.await_paths(volume, 3, host.address(volume, holder))
@@ -32,7 +34,7 @@ def nvme(stage: Stage) -> None:
         zeroes_and_discards(host, disk)
         stage.say("write zeroes and discard clear their blocks, and no others")
 
-        host.do(f"mkfs.ext4 -q {disk} && mount -t ext4 {disk} /disk")
+        host.do(f"mkfs.ext4 -q {disk} && mount -t ext4 {disk} /disk && prepare_for_load")
         writing = Writing(host.guest, stage.patience)
         stage.say(f"undisturbed, the longest round takes {writing.pause():.2f} s")
         stage.kill(holder)

@@ -1,6 +1,6 @@
 """What an NVMe guest needs beyond parts.py: Debian's programs, and an older kernel.
 
-Each is downloaded when a scenario first uses it.
+'guest-test --fetch' downloads the basic programs. The rest is downloaded when it is first used.
 """
 
 import dataclasses

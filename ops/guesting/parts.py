@@ -130,21 +130,6 @@ def modules(linux=KEPT, more=()):
     return ordered
 
 
-def java():
-    """The command line for a guest: a runtime with what it needs of the JDK, its libraries, our jars.
-    RocksDB, large, is for metadata peers."""
-    class_path = (OPS / "target" / "class-path").read_text(encoding="utf-8").strip().split(":")
-    jars = [pathlib.Path(jar) for jar in [*class_path, OPS / "target" / "ashlar-ops.jar"]]
-    parts = [(jar, f"/ashlar/{jar.name}") for jar in jars if "rocksdb" not in jar.name]
-    runtime = KEPT / "java"
-    if not runtime.exists():
-        run(jdk() / "bin" / "jlink", "--strip-debug", "--no-header-files", "--no-man-pages", "--output",
-            runtime, "--add-modules", "java.base,java.logging,java.management,java.naming,java.xml",
-            "--generate-cds-archive")
-    libraries = re.findall(r"(/lib\S+)", run("ldd", runtime / "lib" / "server" / "libjvm.so"))
-    return [*parts, (runtime, "/java"), *((pathlib.Path(library), library) for library in libraries)]
-
-
 def jdk():
     """The JDK that this project is built with, found as bin/ashlar does."""
     homes = [os.environ.get("JAVA25_HOME"), os.environ.get("JAVA_HOME"), *glob.glob("/usr/lib/jvm/*")]

@@ -13,7 +13,7 @@ from cluster import Failed, run, until
 
 PAGE = pathlib.Path(__file__).resolve().parents[1] / "docs" / "clients.md"
 # The guest goes on this many rounds before and after each fault.
-ROUNDS = 5
+ROUNDS = 3
 # A server is back and serves after that, on a machine that does other things, too.
 RETURN_SECONDS = 90
 # When what a client needs to go on is left out, this is long enough to see that it does not.

@@ -8,30 +8,29 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs {@code ops/guest-test}: virtual machines and other clients must stay attached while their
- * servers are killed. Logs are kept in {@code target/guest-test}.
+ * Runs {@code ops/guest-test}: virtual machines must stay attached while their servers are killed.
+ * They use qemu's NBD driver, Linux's NBD and NVMe drivers, and the CSI node plugin. A late NVMe
+ * write must have no effect. Logs are kept in {@code target/guest-test}.
  */
 @Tag("long")
 @Tag("exclusive")
 class GuestIT {
 
-    private static final Duration LIMIT = Duration.ofMinutes(20);
+    private static final Duration LIMIT = Duration.ofMinutes(30);
 
-    /** The short form has the scenarios with a virtual machine. */
+    /** They share one cluster. {@code .ci/release} runs all scenarios, without {@code --quick}. */
     private static final List<String> SCENARIOS =
-            TestForm.choose(List.of("qemu-disk", "kernel-driver"), List.of("all"));
+            List.of("csi-node", "nvme", "kernel-driver", "qemu-disk");
 
     @Test
     void clientsStayAttachedWhileServersDie() {
         Program.require("qemu-system-x86_64", "qemu-system-x86");
-        Program.require("qemu-io", "qemu-utils");
-        Program.require("arping", "iputils-arping");
-        // Without root the script would leave out a scenario.
         Program.require(
-                "root".equals(System.getProperty("user.name")), "only root can move an address");
+                "root".equals(System.getProperty("user.name")),
+                "only root can create network namespaces");
         Program.requireFile(
-                Path.of("target", "guest", "fetched"),
-                "the guest's kernel: run ops/guest-test --fetch");
+                Path.of("target", "guest-nvme", "basic.fetched"),
+                "the guest's kernel and programs: run ops/guest-test --fetch");
         String script = Path.of("guest-test").toAbsolutePath().toString();
         List<String> command =
                 new ArrayList<>(List.of(script, "--quick", "--out", "target/guest-test"));
