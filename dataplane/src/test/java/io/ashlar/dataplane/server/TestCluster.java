@@ -1,13 +1,12 @@
 package io.ashlar.dataplane.server;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.metrics.Metrics;
+import io.ashlar.dataplane.Await;
 import io.ashlar.dataplane.message.Timing;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -88,8 +87,12 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
+    /** A new leader refuses the command until it knows the feature level of its group. */
     void balance(boolean on) {
-        assertEquals(new Answer.Done(), client.submit(new Command.SwitchBalancer(on)));
+        Await.until(
+                "the balancer is switched",
+                60,
+                () -> client.submit(new Command.SwitchBalancer(on)) instanceof Answer.Done);
     }
 
     /** A client that retries commands refused as {@code UNAVAILABLE}, as real callers must. */
