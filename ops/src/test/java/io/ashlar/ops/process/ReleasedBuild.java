@@ -2,11 +2,16 @@ package io.ashlar.ops.process;
 
 import java.nio.file.Path;
 
-/** The versions that users run, each built once. {@code .ci/run} reads the commits from here. */
+/**
+ * The releases that users run, oldest first. {@code .ci/run} reads the commit of the latest from
+ * here, and builds only that one.
+ */
 enum ReleasedBuild {
     /** Has no snapshots, encryption or backups. */
     FIRST("57b2063a490294cd033a93a1e44aa43141cc11c3"),
-    LATEST("72a2da16d84d76ade020a87170482e2158e1003e");
+    /** Has no API tokens, labels or NVMe. */
+    SECOND("72a2da16d84d76ade020a87170482e2158e1003e"),
+    LATEST("6a9267602179578a05ae841bbc310faabd07fa04");
 
     private final String commit;
 
@@ -14,8 +19,17 @@ enum ReleasedBuild {
         this.commit = commit;
     }
 
-    String commit() {
-        return commit;
+    boolean hasSnapshots() {
+        return this != FIRST;
+    }
+
+    boolean hasTokens() {
+        return compareTo(SECOND) > 0;
+    }
+
+    /** Returns the archive of what this release stored, which {@code store-release} made. */
+    Path storedData() {
+        return Path.of("src/test/resources/releases", this + ".tar.gz").toAbsolutePath();
     }
 
     /**
