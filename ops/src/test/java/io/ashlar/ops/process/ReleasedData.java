@@ -1,6 +1,7 @@
 package io.ashlar.ops.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,8 +17,8 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * Snapshots, a clone, an encrypted volume and backups that a released version made, and local
- * images of what each export must contain after an upgrade.
+ * Snapshots, a clone, an encrypted volume, backups, a token and a publication that a released
+ * version made, and local images of what each export must contain after an upgrade.
  */
 final class ReleasedData {
 
@@ -25,12 +26,14 @@ final class ReleasedData {
     private static final int BYTES = 8 << 20;
     private static final List<String> VOLUMES = List.of("base", "clone", "secret");
 
+    private final ReleasedBuild release;
     private final LocalCluster cluster;
     private final Path directory;
     private final String keys;
     private final Map<String, Path> images = new LinkedHashMap<>();
 
-    private ReleasedData(LocalCluster cluster, Path directory, Path keys) {
+    private ReleasedData(ReleasedBuild release, LocalCluster cluster, Path directory, Path keys) {
+        this.release = release;
         this.cluster = cluster;
         this.directory = directory;
         this.keys = keys.toString();
@@ -44,10 +47,12 @@ final class ReleasedData {
     }
 
     /** Uses the released command line; the cluster's servers must have these master keys. */
-    static ReleasedData create(LocalCluster cluster, Path directory, Path keys) throws IOException {
+    static ReleasedData create(
+            ReleasedBuild release, LocalCluster cluster, Path directory, Path keys)
+            throws IOException {
         Files.createDirectory(directory.resolve("store"));
         Files.writeString(directory.resolve("backup.key"), "k".repeat(44));
-        ReleasedData data = new ReleasedData(cluster, directory, keys);
+        ReleasedData data = new ReleasedData(release, cluster, directory, keys);
         data.create();
         return data;
     }
@@ -74,6 +79,11 @@ final class ReleasedData {
         for (String snapshot : List.of("base@first", "base@second", "secret@first")) {
             cluster.releasedAshlar(backup("create", snapshot));
         }
+        if (release.hasTokens()) {
+            cluster.releasedAshlar("token", "create", "reader", "--role", "viewer");
+            cluster.releasedAshlar("volume", "create", "published", "--size", BYTES + "");
+            cluster.releasedAshlar("volume", "publish", "published", "--node", "node-1");
+        }
     }
 
     /** Reads every volume and snapshot through a server; returns when all mirrors are in sync. */
@@ -89,6 +99,11 @@ final class ReleasedData {
      */
     void useAfterUpgrade() throws IOException {
         assertEquals(Optional.of("2026"), cluster.volume("secret").masterKey());
+        if (release.hasTokens()) {
+            assertTrue(cluster.ashlar("token", "list").contains("reader"));
+            assertEquals(1, cluster.volume("published").publications().size());
+            cluster.ashlar("volume", "unpublish", "published", "--node", "node-1");
+        }
         cluster.ashlar(backup("restore", "base@second", "--to", "restored"));
         copyImage("base@second", "restored");
         cluster.ashlar(backup("restore", "secret@first", "--to", "opened", "--master-key", keys));

@@ -3,9 +3,9 @@ package io.ashlar.ops.process;
 import static io.ashlar.ops.process.ReleasedData.assertIdentical;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.common.config.Version;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -14,11 +14,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests a rolling upgrade from a released version to this build while clients write. Both versions
@@ -28,46 +31,49 @@ import org.junit.jupiter.params.provider.MethodSource;
 class UpgradeIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
-    private static final int WRITES = 300;
+    private static final int WRITES = TestForm.choose(100, 300);
 
     private static final List<String> PEERS = List.of("metadata-1", "metadata-2", "metadata-3");
     private static final List<String> SERVERS = List.of("server-1", "server-2", "server-3");
 
-    /**
-     * The manual says to upgrade metadata peers first. The short form covers each release and each
-     * order once.
-     */
-    static List<Arguments> upgrades() {
-        List<Arguments> all =
-                List.of(
-                        arguments(ReleasedBuild.LATEST, "metadata"),
-                        arguments(ReleasedBuild.FIRST, "servers"),
-                        arguments(ReleasedBuild.LATEST, "servers"),
-                        arguments(ReleasedBuild.FIRST, "metadata"));
-        return TestForm.choose(all.subList(0, 2), all);
+    /** The manual says to upgrade the metadata peers first. */
+    @Test
+    void clientsGoOnWhileTheLatestReleaseIsReplaced(@TempDir Path scratch) throws IOException {
+        upgrade(ReleasedBuild.LATEST, "metadata", scratch);
     }
 
+    @Tag("full")
     @ParameterizedTest(name = "from {0}, {1} first")
-    @MethodSource("upgrades")
-    void clientsGoOnWhileEachProcessIsReplaced(
+    @CsvSource({
+        "LATEST, servers",
+        "SECOND, metadata",
+        "SECOND, servers",
+        "FIRST, metadata",
+        "FIRST, servers"
+    })
+    void clientsGoOnFromEveryReleaseInEitherOrder(
             ReleasedBuild from, String first, @TempDir Path scratch) throws IOException {
+        upgrade(from, first, scratch);
+    }
+
+    private static void upgrade(ReleasedBuild from, String first, Path scratch) throws IOException {
         Writer.require();
         Program.require("mkfs.ext4", "e2fsprogs");
         Program.require("qemu-img", "qemu-utils");
         Program.require("nbdcopy", "libnbd-bin");
         Path released = from.ops();
-        String image = Ext4Image.make(scratch, 60, 96).toString();
+        String image = Ext4Image.make(scratch, TestForm.choose(16, 60), 96).toString();
         List<String> order = new ArrayList<>(first.equals("metadata") ? PEERS : SERVERS);
         order.addAll(first.equals("metadata") ? SERVERS : PEERS);
         String name = "upgrade-" + from + "-" + first;
-        boolean allFeatures = from != ReleasedBuild.FIRST;
+        boolean allFeatures = from.hasSnapshots();
         Path keys = ReleasedData.masterKeys(scratch);
         String[] options =
                 allFeatures ? new String[] {"--server-option=--master-key=" + keys} : new String[0];
         try (LocalCluster cluster = LocalCluster.startReleased(released, name, options)) {
             Optional<ReleasedData> data =
                     allFeatures
-                            ? Optional.of(ReleasedData.create(cluster, scratch, keys))
+                            ? Optional.of(ReleasedData.create(from, cluster, scratch, keys))
                             : Optional.empty();
             cluster.releasedAshlar("volume", "create", "files", "--size", "96MiB");
             cluster.releasedAshlar("volume", "create", "log", "--size", "64MiB");
@@ -81,11 +87,22 @@ class UpgradeIT {
                     one.awaitMore(WRITES, LIMIT);
                     other.awaitMore(WRITES, LIMIT);
                     cluster.awaitInSync("log", LIMIT);
-                    // Scripts on other machines may still use the old release's command line.
-                    assertTrue(cluster.releasedAshlar("volume", "show", "log").contains("log"));
-                    data.ifPresent(old ->
-                            old.assertIntact(SERVERS.contains(process) ? process : "server-1"));
+                    int upgraded = order.indexOf(process) + 1;
+                    // A metadata leader of the first release does not pass on the servers'
+                    // versions.
+                    if (upgraded == PEERS.size()
+                            && (from != ReleasedBuild.FIRST || PEERS.contains(process))) {
+                        awaitVersions(cluster, order.subList(0, upgraded), true);
+                    }
+                    // The short form skips the steps that leave all servers as they were.
+                    if (TestForm.choose(upgraded >= PEERS.size(), true)) {
+                        // Scripts on other machines may still use the old release's command line.
+                        assertTrue(cluster.releasedAshlar("volume", "show", "log").contains("log"));
+                        data.ifPresent(old ->
+                                old.assertIntact(SERVERS.contains(process) ? process : "server-1"));
+                    }
                 }
+                awaitVersions(cluster, order, false);
                 check(name, one.finish());
                 check(name, other.finish());
             }
@@ -107,6 +124,30 @@ class UpgradeIT {
                 assertIdentical(image, copy);
             }
         }
+    }
+
+    /** Waits until {@code status} reports this build's version for exactly these processes. */
+    private static void awaitVersions(
+            LocalCluster cluster, List<String> upgraded, boolean unfinished) {
+        Await.until(
+                "status shows the upgrade of " + upgraded,
+                LIMIT,
+                () -> LocalCluster.json(cluster.ashlar("status", "-o", "json")),
+                status ->
+                        status.get("upgradeUnfinished").asBoolean() == unfinished
+                                && running(status).equals(Set.copyOf(upgraded)));
+    }
+
+    /** Returns the processes that run this build's version. */
+    private static Set<String> running(JsonNode status) {
+        return status.get("versions")
+                .valueStream()
+                .filter(processes -> processes.get("version").asText().equals(Version.CURRENT))
+                .flatMap(processes ->
+                        Stream.of(processes.get("metadataPeers"), processes.get("servers")))
+                .flatMap(JsonNode::valueStream)
+                .map(JsonNode::asText)
+                .collect(Collectors.toSet());
     }
 
     private static Writer writer(LocalCluster cluster, int firstBlock, String... servers) {
