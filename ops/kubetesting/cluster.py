@@ -80,7 +80,8 @@ def start_control_plane(logs: pathlib.Path) -> None:
     client = (f"--kubeconfig={ENV['KUBECONFIG']}", "--leader-elect=false", "--secure-port=0")
     daemon("kube-controller-manager", "kube-controller-manager", *client,
            f"--service-account-private-key-file={HOME}/key.pem", f"--root-ca-file={HOME}/ca.crt",
-           f"--flex-volume-plugin-dir={HOME}/flex", "--node-monitor-grace-period=10m")
+           f"--flex-volume-plugin-dir={HOME}/flex", "--node-monitor-grace-period=10m",
+           "--pvclaimbinder-sync-period=1s")  # a claim that precedes its volume would wait 15 s
     daemon("kube-scheduler", "kube-scheduler", *client)
     # The TTL is that of kubeadm's configuration.
     (HOME / "Corefile").write_text(f""". {{
@@ -200,5 +201,7 @@ def _configure_node(home: pathlib.Path, pods: str) -> None:
         "localStorageCapacityIsolation": False, "volumePluginDir": f"{home}/flex",
         # The machine's free space must not evict pods or delete images.
         "evictionHard": {"memory.available": "1Mi"}, "imageGCHighThresholdPercent": 100,
+        # Each mount and detach waits for the node to report the volumes that it uses.
+        "nodeStatusUpdateFrequency": "1s", "nodeStatusReportFrequency": "5m",
         # Changed secrets reach the pods after this time instead of a minute.
         "syncFrequency": "10s"})
