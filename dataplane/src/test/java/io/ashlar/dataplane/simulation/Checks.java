@@ -76,6 +76,7 @@ final class Checks implements Checker {
                         new P5LossIsTold(world),
                         new P6OnlyMembersServe(world),
                         new MinimumIsKept(world),
+                        world.slowBackoffs(),
                         new EnoughCopies(world, sequenced),
                         new MovesKeepRedundancy(world),
                         new ReadableStaysReadable(world),

@@ -54,8 +54,16 @@ final class Simulation {
     private static final String FULL = "P8 full is not a failure";
     private static final long SAMPLE_EVERY = Nanos.millis(50);
 
-    /** This long after the faults end, every volume must serve and every mirror be in sync. */
+    /**
+     * This long after the faults end, every volume must serve, and every mirror be in sync unless
+     * its backoff lasts longer.
+     */
     private static final long RECOVERY_BOUND = Nanos.seconds(25);
+
+    /**
+     * The time for a slow disk to work off its queue, and for a mirror to join after its backoff.
+     */
+    private static final long SETTLING = Nanos.seconds(3);
 
     /** The longest time until a server notices that another has lost power. */
     private static final long LATE_NEWS = Nanos.millis(3200);
@@ -142,10 +150,14 @@ final class Simulation {
     }
 
     private void recover() {
-        long bound = eventQueue.now() + RECOVERY_BOUND;
-        long wellSince = eventQueue.now();
+        long start = eventQueue.now();
+        long bound = start + RECOVERY_BOUND;
+        long wellSince = start;
         while (eventQueue.now() - wellSince < LATE_NEWS) {
             eventQueue.runUntil(eventQueue.now() + Nanos.millis(100));
+            if (eventQueue.now() - start < SETTLING) {
+                bound = Math.max(bound, world.slowBackoffs().end() + SETTLING);
+            }
             world.allIsWell(recovered());
             if (!world.allIsWell()) {
                 wellSince = eventQueue.now();

@@ -49,6 +49,12 @@ final class SimulationTest {
         assertClean(26_682_539);
     }
 
+    /** The mirror is removed for the fourth time just after the faults end, and waits for 32 s. */
+    @Test
+    void aMirrorThatWasOftenSlowJoinsAfterItsBackoff() {
+        assertClean(416_536_212);
+    }
+
     /** The outage begins after the lease was released, and before the successor has it. */
     @Test
     void theOldCoordinatorServesWhileItsSuccessorWaitsForMetadata() {

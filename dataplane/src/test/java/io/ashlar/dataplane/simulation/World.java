@@ -40,6 +40,7 @@ final class World {
     private final Setup setup;
     private final BugInjector injector;
     private final Checks checks;
+    private final SlowBackoffs slowBackoffs = new SlowBackoffs(this);
     private final Network network;
     private final MetadataGroup metadata;
     private final Map<ServerId, Server> servers = new LinkedHashMap<>();
@@ -157,6 +158,10 @@ final class World {
 
     BugInjector injector() {
         return injector;
+    }
+
+    SlowBackoffs slowBackoffs() {
+        return slowBackoffs;
     }
 
     Checker watch() {
