@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.common.config.HostPort;
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.metadata.api.Answer;
@@ -579,8 +580,17 @@ class NvmeIT {
         return assertInstanceOf(Answer.Subsystems.class, answer).subsystems().getFirst().nqn() + "";
     }
 
+    /** A publication is refused until a server that has just restarted has sent a heartbeat. */
     private void submit(Command command) {
-        assertInstanceOf(Answer.Volume.class, cluster.metadata().submit(command));
+        Answer answer =
+                Await.until(
+                        "the group can decide",
+                        LIMIT,
+                        () -> cluster.metadata().submit(command),
+                        got ->
+                                !(got instanceof Answer.Rejected no
+                                        && no.code() == ErrorCode.UNAVAILABLE));
+        assertInstanceOf(Answer.Volume.class, answer, answer::toString);
     }
 
     private JsonNode publish(String export, String... options) {
