@@ -14,6 +14,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
@@ -54,6 +55,9 @@ class BlockSizeTest {
                 new ClusterAccess() {
                     @Override
                     public <A extends Answer> A ask(Query query, Class<A> expected) {
+                        if (query instanceof Query.ShowFeatureLevel) {
+                            return expected.cast(new Answer.Abilities(Feature.latestPeerLevel()));
+                        }
                         return expected.cast(
                                 query instanceof Query.ListVolumes
                                         ? new Answer.Volumes(existing)

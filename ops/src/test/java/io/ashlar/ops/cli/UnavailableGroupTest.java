@@ -16,6 +16,7 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -27,7 +28,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class UnavailableGroupTest {
 
-    /** Never answers or times out, so only the probe of the peers can end a command. */
+    /**
+     * Never answers or times out, so only the probe of the peers can end a command. It freezes just
+     * after the query with which a deletion begins.
+     */
     private record HangingClient() implements MetadataClient {
 
         @Override
@@ -37,7 +41,9 @@ class UnavailableGroupTest {
 
         @Override
         public Answer ask(Query query) {
-            return new CompletableFuture<Answer>().join();
+            return query instanceof Query.ListRewrites
+                    ? new Answer.Rewrites(List.of(), false, 0)
+                    : new CompletableFuture<Answer>().join();
         }
 
         @Override
