@@ -54,9 +54,10 @@ record InSyncEstimate(
                         .orElseThrow();
         long epoch = witness.activated();
         List<String> doubts = new ArrayList<>();
-        missing(witness, mirrors).ifPresent(doubts::add);
+
         List<MirrorWords> current =
                 mirrors.stream().filter(mirror -> mirror.activated() == epoch).toList();
+        missing(current, mirrors).ifPresent(doubts::add);
         boolean split =
                 current.stream()
                         .anyMatch(one -> current.stream().anyMatch(other -> !agree(one, other)));
@@ -94,11 +95,13 @@ record InSyncEstimate(
                         : later.inSync().size() > 1);
     }
 
-    private static Optional<String> missing(MirrorWords witness, List<MirrorWords> mirrors) {
-        if (witness.inSync().isEmpty()) {
+    /** Counts every set of the last epoch, because a mirror that had left may have joined again. */
+    private static Optional<String> missing(List<MirrorWords> current, List<MirrorWords> mirrors) {
+        Set<Long> missing = new HashSet<>();
+        current.forEach(mirror -> missing.addAll(mirror.inSync()));
+        if (missing.isEmpty()) {
             return Optional.of("none of the mirrors found has a record of the in-sync set");
         }
-        Set<Long> missing = new HashSet<>(witness.inSync());
         mirrors.forEach(mirror -> missing.remove(mirror.id()));
         return missing.isEmpty()
                 ? Optional.empty()

@@ -75,6 +75,11 @@ class InSyncEstimateTest {
     }
 
     private static MirrorWords mirror(long id, Position last, long accepted, long... inSync) {
+        return mirrorWithSet(5, id, last, accepted, inSync);
+    }
+
+    private static MirrorWords mirrorWithSet(
+            long setVersion, long id, Position last, long accepted, long... inSync) {
         return new MirrorWords(
                 id,
                 1,
@@ -87,7 +92,7 @@ class InSyncEstimateTest {
                 accepted,
                 false,
                 0,
-                5,
+                setVersion,
                 java.util.Arrays.stream(inSync).boxed().toList(),
                 List.of(new Position(3, 1)),
                 List.of(),
@@ -102,6 +107,19 @@ class InSyncEstimateTest {
                         List.of(mirror(1, last, 3, 1, 2, 3), mirror(2, last, 3, 1, 2, 3)));
         assertEquals(1, estimate.doubts().size());
         assertTrue(estimate.doubts().getFirst().contains("mirror 3"), estimate.toString());
+    }
+
+    /** Mirror 2 may have joined after mirror 3, and then have been the only member. */
+    @Test
+    void aMissingMemberOfAnEarlierSetIsADoubt() {
+        Position last = new Position(3, 9);
+
+        InSyncEstimate estimate =
+                InSyncEstimate.of(
+                        List.of(mirror(1, last, 3, 1, 2, 3), mirrorWithSet(8, 3, last, 3, 1, 3)));
+
+        assertEquals(1, estimate.doubts().size(), estimate.toString());
+        assertTrue(estimate.doubts().getFirst().contains("mirror 2"), estimate.toString());
     }
 
     @Test
