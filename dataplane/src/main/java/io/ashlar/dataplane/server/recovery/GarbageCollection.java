@@ -130,19 +130,19 @@ public final class GarbageCollection {
         if (!(client.ask(query) instanceof Answer.MirrorsOn placed)) {
             return Optional.empty();
         }
-        if (placed.knownMirrors().any() || !placed.ended().isEmpty() || !kept.isEmpty()) {
-            free(placed);
-        }
+        boolean due = placed.knownMirrors().any() || !placed.ended().isEmpty() || !kept.isEmpty();
+        boolean swept = due && free(placed);
         // Last, so that the next run gets the same changes again after a failure.
-        // A full listing may free no snapshot, so it does not replace the next incremental one.
-        if (query.incremental() || snapshotsEnded < 0) {
+        // A full listing that has freed no snapshots does not replace the next incremental one.
+        if (swept || query.incremental() || snapshotsEnded < 0) {
             snapshotsEnded = placed.snapshotsEnded();
         }
         mirrorsGone = placed.mirrorsGone();
         return Optional.of(placed);
     }
 
-    private void free(Answer.MirrorsOn placed) {
+    /** Returns whether it has freed all snapshots that the listing lacks. */
+    private boolean free(Answer.MirrorsOn placed) {
         Map<MirrorId, HostedMirror> hosted = mirrors.read();
         Set<MirrorId> listed = new HashSet<>(placed.mirrors());
         List<UnlistedMirror> unlisted =
@@ -171,12 +171,14 @@ public final class GarbageCollection {
             }
         }
         kept = undecided;
-        if (placed.knownSnapshots().any() && !needs.parentsUnknown) {
+        boolean sweeps = placed.knownSnapshots().any() && !needs.parentsUnknown;
+        if (sweeps) {
             mirrors.keepSnapshots(listed, needs.parents.addedTo(placed));
         }
         if (!placed.ended().isEmpty()) {
             mirrors.dropSnapshots(needs.parents.removedFrom(placed.ended()));
         }
+        return sweeps;
     }
 
     /**
