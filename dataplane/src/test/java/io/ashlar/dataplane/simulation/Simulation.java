@@ -161,7 +161,8 @@ final class Simulation {
             world.allIsWell(recovered());
             if (!world.allIsWell()) {
                 wellSince = eventQueue.now();
-                if (wellSince > bound) {
+                boolean serving = unserved(Nanos.millis(200)).isEmpty();
+                if (wellSince > (serving ? bound : start + RECOVERY_BOUND)) {
                     throw new Violation(LIVENESS, "not recovered: " + world.rows() + unserved(0));
                 }
             }

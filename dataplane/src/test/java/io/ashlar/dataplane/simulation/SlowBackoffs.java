@@ -14,7 +14,7 @@ final class SlowBackoffs implements Checker {
 
     private final World world;
     private final Map<Slow, Long> lengths = new HashMap<>();
-    private long end;
+    private final Map<CoordinatorEpoch, Long> ends = new HashMap<>();
 
     SlowBackoffs(World world) {
         this.world = world;
@@ -28,12 +28,16 @@ final class SlowBackoffs implements Checker {
                             new Slow(by, removal.mirror()),
                             FIRST,
                             (last, _) -> Math.min(2 * last, LONGEST));
-            end = Math.max(end, world.eventQueue().now() + length);
+            ends.merge(by, world.eventQueue().now() + length, Math::max);
         }
     }
 
-    /** The time at which all backoffs so far are over. */
+    /** The time at which the backoffs of the current coordinators are over. */
     long end() {
-        return end;
+        return ends.entrySet().stream()
+                .filter(end -> world.current(end.getKey()))
+                .mapToLong(Map.Entry::getValue)
+                .max()
+                .orElse(0);
     }
 }
