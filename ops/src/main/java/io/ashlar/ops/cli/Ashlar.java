@@ -53,8 +53,8 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         name = "ashlar",
         description = "Distributed, mirrored block storage over NBD.",
-        version = "ashlar " + Version.CURRENT,
         mixinStandardHelpOptions = true,
+        version = "ashlar " + Version.CURRENT,
         scope = ScopeType.INHERIT,
         sortOptions = false)
 public final class Ashlar {
@@ -180,7 +180,6 @@ public final class Ashlar {
         // No option needs picocli's converters for these types, and loading them takes time.
         System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
         CommandLine ashlar = new CommandLine(new Ashlar(session));
-
         Subcommands.neededFor(arguments, session, devClusters, out, err)
                 .forEach(ashlar::addSubcommand);
         ashlar.registerConverter(ByteSize.class, strictly(ByteSize::parse))
