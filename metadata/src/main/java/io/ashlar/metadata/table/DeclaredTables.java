@@ -129,7 +129,7 @@ public abstract class DeclaredTables implements Tables {
 
     @Override
     public Table<SnapshotHeir, VolumeId> heirs() {
-        return table(Schema.HEIRS);
+        return table(Schema.CLONES);
     }
 
     @Override

@@ -176,8 +176,8 @@ public final class Schema {
                     _ -> StorageFormat.ORIGINAL,
                     TablesView::unsettled);
 
-    /** See {@link TablesView#heirs()}. */
-    public static final TableSpec<SnapshotHeir, VolumeId> HEIRS =
+    /** The clones of each snapshot; see {@link TablesView#heirs()}. */
+    public static final TableSpec<SnapshotHeir, VolumeId> CLONES =
             declare(
                     "heirs",
                     KeyFormat.SNAPSHOT_CLONE,
