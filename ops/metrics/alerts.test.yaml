@@ -8,7 +8,11 @@ tests:
   interval: 15s
   input_series:
   - {series: 'up{job="ashlar-server", instance="a:1"}', values: '1x60'}
+  - {series: 'up{job="ashlar-server", instance="b:1"}', values: '1x60'}
   - {series: 'up{job="ashlar-metadata", instance="a:2"}', values: '1x60'}
+  - {series: 'up{job="ashlar-api", instance="a:3"}', values: '1x60'}
+  - {series: 'ashlar_api_failures_total{instance="a:3"}', values: '0x20 2x40'}
+  - {series: 'ashlar_cluster_problems{kind="schedule"}', values: '0x60'}
   - {series: 'ashlar_metadata_leader{metadata="m1"}', values: '1x60'}
   - {series: 'ashlar_cluster_volumes_unavailable', values: '0x60'}
   - {series: 'ashlar_cluster_volumes_degraded', values: '0x60'}
@@ -208,3 +212,155 @@ tests:
   - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
     eval_time: 10m
     exp_samples: [{labels: '{alertname="AshlarNoRunner"}', value: 1}]
+
+- name: a client gets errors before the first scrape of its volume, on two occasions
+  interval: 1m
+  input_series:
+  - {series: 'ashlar_volume_request_failures_total{volume="db", instance="a:1"}', values: '_x2 5x12 stale _x9 5x12'}
+  promql_expr_test:
+  - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+    eval_time: 4m
+    exp_samples:
+    - {labels: '{alertname="AshlarRequestsFail"}', value: 1}
+  - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+    eval_time: 12m
+    exp_samples: []
+  - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+    eval_time: 28m
+    exp_samples:
+    - {labels: '{alertname="AshlarRequestsFail"}', value: 1}
+  - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+    eval_time: 35m
+    exp_samples: []
+
+- name: a process restarts between two scrapes, and counts as much as before
+  interval: 1m
+  input_series:
+  - {series: 'process_start_time_seconds{instance="a:1"}', values: '0x69 4170x70'}
+  - {series: 'ashlar_volume_request_failures_total{volume="db", instance="a:1"}', values: '5x140'}
+  - {series: 'ashlar_net_links_over_limit_total{instance="a:1"}', values: '5x140'}
+  - {series: 'ashlar_api_failures_total{instance="a:1"}', values: '5x140'}
+  - {series: 'ashlar_coordinator_activations_lossy_total{instance="a:1"}', values: '5x140'}
+  - {series: 'ashlar_coordinator_blocks_unreadable_total{instance="a:1"}', values: '5x140'}
+  - {series: 'ashlar_device_scrub_bad_blocks_total{instance="a:1"}', values: '5x140'}
+  promql_expr_test:
+  - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+    eval_time: 69m
+    exp_samples: []
+  - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+    eval_time: 72m
+    exp_samples:
+    - {labels: '{alertname="AshlarRequestsFail"}', value: 1}
+    - {labels: '{alertname="AshlarLinksRefused"}', value: 1}
+    - {labels: '{alertname="AshlarApiFails"}', value: 1}
+    - {labels: '{alertname="AshlarWritesLost"}', value: 1}
+    - {labels: '{alertname="AshlarBlockUnreadable"}', value: 1}
+    - {labels: '{alertname="AshlarBadBlocks"}', value: 1}
+  - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+    eval_time: 135m
+    exp_samples: []
+
+- name: a process is first scraped more than an hour after its start
+  interval: 1m
+  input_series:
+  - {series: 'process_start_time_seconds{instance="a:1"}', values: '_x70 0x10'}
+  - {series: 'ashlar_volume_request_failures_total{volume="db", instance="a:1"}', values: '_x70 5x10'}
+  - {series: 'ashlar_net_links_over_limit_total{instance="a:1"}', values: '_x70 5x10'}
+  - {series: 'ashlar_api_failures_total{instance="a:1"}', values: '_x70 5x10'}
+  - {series: 'ashlar_coordinator_activations_lossy_total{instance="a:1"}', values: '_x70 5x10'}
+  - {series: 'ashlar_coordinator_blocks_unreadable_total{instance="a:1"}', values: '_x70 5x10'}
+  - {series: 'ashlar_device_scrub_bad_blocks_total{instance="a:1"}', values: '_x70 5x10'}
+  promql_expr_test:
+  - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+    eval_time: 73m
+    exp_samples:
+    - {labels: '{alertname="AshlarRequestsFail"}', value: 1}
+    - {labels: '{alertname="AshlarLinksRefused"}', value: 1}
+    - {labels: '{alertname="AshlarApiFails"}', value: 1}
+    - {labels: '{alertname="AshlarWritesLost"}', value: 1}
+    - {labels: '{alertname="AshlarBlockUnreadable"}', value: 1}
+    - {labels: '{alertname="AshlarBadBlocks"}', value: 1}
+
+- name: counters rise during a gap between scrapes that is longer than their range
+  interval: 1m
+  input_series:
+  - {series: 'process_start_time_seconds{instance="a:1"}', values: '0x5 _x70 0x10'}
+  - {series: 'ashlar_volume_request_failures_total{volume="db", instance="a:1"}', values: '0x5 _x70 5x10'}
+  - {series: 'ashlar_net_links_over_limit_total{instance="a:1"}', values: '0x5 _x70 5x10'}
+  - {series: 'ashlar_api_failures_total{instance="a:1"}', values: '0x5 _x70 5x10'}
+  - {series: 'ashlar_coordinator_activations_lossy_total{instance="a:1"}', values: '0x5 _x70 5x10'}
+  - {series: 'ashlar_coordinator_blocks_unreadable_total{instance="a:1"}', values: '0x5 _x70 5x10'}
+  - {series: 'ashlar_device_scrub_bad_blocks_total{instance="a:1"}', values: '0x5 _x70 5x10'}
+  promql_expr_test:
+  - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+    eval_time: 79m
+    exp_samples:
+    - {labels: '{alertname="AshlarRequestsFail"}', value: 1}
+    - {labels: '{alertname="AshlarLinksRefused"}', value: 1}
+    - {labels: '{alertname="AshlarApiFails"}', value: 1}
+    - {labels: '{alertname="AshlarWritesLost"}', value: 1}
+    - {labels: '{alertname="AshlarBlockUnreadable"}', value: 1}
+    - {labels: '{alertname="AshlarBadBlocks"}', value: 1}
+
+- name: the scrapes of a live server fail, and then the server dies
+  interval: 1m
+  input_series:
+  - {series: 'up{job="ashlar-metadata", instance="a:2"}', values: '1x10'}
+  - {series: 'ashlar_metadata_leader', values: '1x10'}
+  - {series: 'ashlar_server_alive{server="s1"}', values: '1x10'}
+  - {series: 'up{job="ashlar-server", instance="a:1"}', values: '1x10'}
+  - {series: 'ashlar_server_alive{server="s2"}', values: '1x5 0x4'}
+  - {series: 'up{job="ashlar-server", instance="b:1"}', values: '0x10'}
+  promql_expr_test:
+  - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+    eval_time: 4m
+    exp_samples:
+    - {labels: '{alertname="AshlarServerNotScraped"}', value: 1}
+  - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+    eval_time: 10m
+    exp_samples:
+    - {labels: '{alertname="AshlarServerDown"}', value: 1}
+
+- name: a live server is no target
+  interval: 1m
+  input_series:
+  - {series: 'up{job="ashlar-metadata", instance="a:2"}', values: '1x10'}
+  - {series: 'ashlar_metadata_leader', values: '1x10'}
+  - {series: 'ashlar_server_alive{server="s1"}', values: '1x10'}
+  - {series: 'up{job="ashlar-server", instance="a:1"}', values: '1x10'}
+  - {series: 'ashlar_server_alive{server="s2"}', values: '1x10'}
+  promql_expr_test:
+  - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+    eval_time: 4m
+    exp_samples:
+    - {labels: '{alertname="AshlarServerNotScraped"}', value: 1}
+
+- name: an API instance is down
+  interval: 1m
+  input_series:
+  - {series: 'up{job="ashlar-api", instance="a:3"}', values: '0x10'}
+  promql_expr_test:
+  - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+    eval_time: 4m
+    exp_samples:
+    - {labels: '{alertname="AshlarApiDown"}', value: 1}
+
+- name: work does not finish
+  interval: 1m
+  input_series:
+  - {series: 'ashlar_cluster_problems{kind="rewrite-interrupted"}', values: '1x20 0x5'}
+  - {series: 'ashlar_cluster_problems{kind="schedule"}', values: '1x20 0x5'}
+  - {series: 'ashlar_cluster_problems{kind="waits-for-space"}', values: '1x20 0x5'}
+  - {series: 'ashlar_cluster_problems{kind="device-drain-stuck"}', values: '1x20 0x5'}
+  - {series: 'ashlar_cluster_problems{kind="maintenance"}', values: '1x20 0x5'}
+  promql_expr_test:
+  - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+    eval_time: 20m
+    exp_samples:
+    - {labels: '{alertname="AshlarRewriteInterrupted"}', value: 1}
+    - {labels: '{alertname="AshlarSnapshotScheduleFailing"}', value: 1}
+    - {labels: '{alertname="AshlarCopyBlocked"}', value: 1}
+    - {labels: '{alertname="AshlarDrainStuck"}', value: 1}
+  - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+    eval_time: 22m
+    exp_samples: []

@@ -57,6 +57,12 @@ rules:
   name: ashlar_cluster_$1
   type: GAUGE
   cache: true
+- pattern: '^ashlar<type=problem, name="(.+)"><>count: '
+  name: ashlar_cluster_problems
+  help: Problems that the leader lists, by kind.
+  labels: {kind: "$1"}
+  type: GAUGE
+  cache: true
 - pattern: '^ashlar<type=backup, name="(.+)"><>(\w+): '
   attrNameSnakeCase: true
   name: ashlar_backup_$2

@@ -11,3 +11,6 @@ scrape_configs:
 - job_name: ashlar-runner
   static_configs:
   - targets: ["server-1:9502", "server-2:9502"]
+- job_name: ashlar-api
+  static_configs:
+  - targets: ["server-1:9503"]

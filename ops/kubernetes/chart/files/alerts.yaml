@@ -4,6 +4,25 @@ groups:
 - name: ashlar
   rules:
 
+  # increase() misses what a counter has counted before its first scrape, after a restart or during a
+  # long gap between scrapes. Each alert on a counter therefore also compares it with its last value
+  # before the range, and takes its whole value if the process was first scraped within the range.
+  - record: instance:ashlar_process_new:5m
+    expr: >-
+      process_start_time_seconds
+      unless process_start_time_seconds
+      == last_over_time(process_start_time_seconds[1d] offset 5m)
+  - record: instance:ashlar_process_new:10m
+    expr: >-
+      process_start_time_seconds
+      unless process_start_time_seconds
+      == last_over_time(process_start_time_seconds[1d] offset 10m)
+  - record: instance:ashlar_process_new:1h
+    expr: >-
+      process_start_time_seconds
+      unless process_start_time_seconds
+      == last_over_time(process_start_time_seconds[1d] offset 1h)
+
   # ---- data ----
   - alert: AshlarVolumeUnavailable
     expr: max(ashlar_cluster_volumes_unavailable) > 0
@@ -36,7 +55,15 @@ groups:
         its mirrors are rebuilt on other devices that have enough free space.
       command: ashlar status
   - alert: AshlarRequestsFail
-    expr: sum by (volume) (increase(ashlar_volume_request_failures_total[5m])) > 0
+    # A volume has this series only from its first client until ten minutes after its last.
+    expr: >-
+      sum by (volume) (increase(ashlar_volume_request_failures_total[5m]) > 0
+      or ashlar_volume_request_failures_total
+      - last_over_time(ashlar_volume_request_failures_total[1d] offset 5m) > 0
+      or (ashlar_volume_request_failures_total > 0
+      and on (instance) instance:ashlar_process_new:5m)
+      or (ashlar_volume_request_failures_total > 0
+      unless last_over_time(ashlar_volume_request_failures_total[2m] offset 5m)))
     for: 1m
     labels: {severity: critical}
     annotations:
@@ -44,11 +71,12 @@ groups:
       description: The most common cause is a full device.
       command: "ashlar volume show {{ $labels.volume }}"
   - alert: AshlarBlockUnreadable
-    # increase() misses events that a new process counted before its first scrape, as after a power cut.
     expr: >-
       sum(increase(ashlar_coordinator_blocks_unreadable_total[1h]) > 0
+      or ashlar_coordinator_blocks_unreadable_total
+      - last_over_time(ashlar_coordinator_blocks_unreadable_total[1d] offset 1h) > 0
       or (ashlar_coordinator_blocks_unreadable_total > 0
-      and on (instance) (time() - process_start_time_seconds < 3600)))
+      and on (instance) instance:ashlar_process_new:1h))
     labels: {severity: critical}
     annotations:
       summary: blocks of a volume cannot be read on any mirror
@@ -58,14 +86,36 @@ groups:
     expr: >-
       sum(increase(ashlar_coordinator_activations_lossy_total[1h]) > 0
       or ashlar_coordinator_activations_lossy_total
-      > last_over_time(ashlar_coordinator_activations_lossy_total[1d] offset 1h)
+      - last_over_time(ashlar_coordinator_activations_lossy_total[1d] offset 1h) > 0
       or (ashlar_coordinator_activations_lossy_total > 0
-      and on (instance) (time() - process_start_time_seconds < 3600)))
+      and on (instance) instance:ashlar_process_new:1h))
     labels: {severity: critical}
     annotations:
       summary: a volume may have lost writes that were acknowledged but not flushed
       description: All its mirrors lost power, or an operator overrode its in-sync set.
       command: ashlar volume list
+  - alert: AshlarRewriteInterrupted
+    expr: max(ashlar_cluster_problems{kind="rewrite-interrupted"}) > 0
+    for: 1m
+    labels: {severity: critical}
+    annotations:
+      summary: a revert, restore or import was interrupted, and its volume cannot be used
+      description: Resume it, or undo it.
+      command: ashlar explain
+  - alert: AshlarCopyBlocked
+    expr: max by (kind) (ashlar_cluster_problems{kind=~"waits-for-space|block-unreadable"}) > 0
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: "a repair, resync or flatten cannot finish: {{ $labels.kind }}"
+      command: ashlar explain
+  - alert: AshlarSnapshotScheduleFailing
+    expr: max(ashlar_cluster_problems{kind="schedule"}) > 0
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "the last scheduled snapshot of {{ $value }} volumes was not taken"
+      command: ashlar status
 
   # ---- disks ----
   - alert: AshlarDeviceFull
@@ -112,9 +162,15 @@ groups:
   - alert: AshlarBadBlocks
     expr: >-
       increase(ashlar_device_scrub_bad_blocks_total[1h]) > 0
+      or ashlar_device_scrub_bad_blocks_total
+      - last_over_time(ashlar_device_scrub_bad_blocks_total[1d] offset 1h) > 0
+      or (ashlar_device_scrub_bad_blocks_total > 0
+      and on (instance) instance:ashlar_process_new:1h)
       or increase(ashlar_coordinator_blocks_repaired_total[1h]) > 0
-      or ((ashlar_device_scrub_bad_blocks_total > 0 or ashlar_coordinator_blocks_repaired_total > 0)
-      and on (instance) (time() - process_start_time_seconds < 3600))
+      or ashlar_coordinator_blocks_repaired_total
+      - last_over_time(ashlar_coordinator_blocks_repaired_total[1d] offset 1h) > 0
+      or (ashlar_coordinator_blocks_repaired_total > 0
+      and on (instance) instance:ashlar_process_new:1h)
     labels: {severity: warning}
     annotations:
       summary: "{{ $labels.instance }} found corrupt blocks on its disks"
@@ -131,6 +187,31 @@ groups:
       description: >-
         Other servers have taken over its volumes. If it will not return, remove it.
       command: ashlar server list
+  - alert: AshlarServerNotScraped
+    # A server that is down has its own alert. The second part finds servers that are no targets.
+    expr: >-
+      (up{job="ashlar-server"} == 0
+      unless on () count(up{job="ashlar-server"} == 0)
+      <= count(max by (server) (ashlar_server_alive) == 0))
+      or (count(max by (server) (ashlar_server_alive) == 1)
+      > (count(up{job="ashlar-server"}) or vector(0))
+      and on () count(up{job="ashlar-metadata"}))
+    for: 2m
+    labels: {severity: warning}
+    annotations:
+      summary: "a live server is not scraped {{ $labels.instance }}"
+      description: >-
+        No alert covers its devices and clients. Start it with --metrics, add it to the job
+        ashlar-server, and check the firewall.
+      command: ashlar server list
+  - alert: AshlarDrainStuck
+    expr: max(ashlar_cluster_problems{kind=~"drain-stuck|device-drain-stuck"}) > 0
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: the mirrors of a draining server or device have no target
+      description: Add a server or a device, or end the drain.
+      command: ashlar status
   - alert: AshlarMaintenanceExpired
     expr: max by (server) (ashlar_server_maintenance_expired) == 1
     labels: {severity: warning}
@@ -151,7 +232,12 @@ groups:
       description: Check the firewall, the server's address and the certificates.
       command: ashlar server list
   - alert: AshlarLinksRefused
-    expr: increase(ashlar_net_links_over_limit_total[10m]) > 0
+    expr: >-
+      increase(ashlar_net_links_over_limit_total[10m]) > 0
+      or ashlar_net_links_over_limit_total
+      - last_over_time(ashlar_net_links_over_limit_total[1d] offset 10m) > 0
+      or (ashlar_net_links_over_limit_total > 0
+      and on (instance) instance:ashlar_process_new:10m)
     labels: {severity: warning}
     annotations:
       summary: "{{ $labels.instance }} refuses connections from other servers, because it has too many"
@@ -185,6 +271,30 @@ groups:
       summary: backups are scheduled, but no runner is alive
       description: No scheduled backup is made until 'ashlar runner' is started.
       command: ashlar backup schedules
+
+  # ---- the management API ----
+  - alert: AshlarApiDown
+    expr: up{job="ashlar-api"} == 0
+    for: 1m
+    labels: {severity: warning}
+    annotations:
+      summary: "API instance {{ $labels.instance }} does not answer"
+      description: Volumes keep serving I/O. Restart the instance.
+      command: systemctl status ashlar-api
+  - alert: AshlarApiFails
+    # A few requests may fail during an election of the metadata group.
+    expr: >-
+      increase(ashlar_api_failures_total[10m]) > 4
+      or ashlar_api_failures_total
+      - last_over_time(ashlar_api_failures_total[1d] offset 10m) > 4
+      or (ashlar_api_failures_total > 4
+      and on (instance) instance:ashlar_process_new:10m)
+    for: 1m
+    labels: {severity: warning}
+    annotations:
+      summary: "API instance {{ $labels.instance }} answers requests with status 500 or above"
+      description: The metadata group may be unavailable, or the devices full.
+      command: ashlar explain
 
   # ---- the metadata group ----
   - alert: AshlarMetadataNoLeader

@@ -181,7 +181,7 @@ public final class MetadataPeer implements AutoCloseable {
      * Exports this peer's metrics, and the cluster's while it leads, until the result is closed.
      */
     public Export showIn(Metrics metrics) {
-        return new PeerMetrics(metrics, config.id(), config.directory(), server, this::leads);
+        return new PeerMetrics(metrics, config.id(), config.directory(), server, duties);
     }
 
     /** Returns the address on which this peer listens. */

@@ -25,7 +25,7 @@ import java.util.TreeSet;
 /** Debian's Prometheus, set up to scrape a cluster every second and evaluate Ashlar's alerts. */
 final class Prometheus implements AutoCloseable {
 
-    /** Replaces the {@code for} duration of each alert. */
+    /** Replaces the {@code for} duration of each alert, except those of 2 and 15 minutes. */
     private static final String SHORT_FOR = "4s";
 
     /**
@@ -34,7 +34,7 @@ final class Prometheus implements AutoCloseable {
      */
     private static final String LONG_FOR = "12s";
 
-    /** Replaces the range selectors. */
+    /** Replaces the range selectors and offsets. */
     private static final String RANGE = "10s";
 
     private static final Duration LIMIT = Duration.ofSeconds(40);
@@ -62,8 +62,9 @@ final class Prometheus implements AutoCloseable {
         Files.writeString(
                 scratch.resolve("alerts.yaml"),
                 Files.readString(SHIPPED.resolve("alerts.yaml"))
-                        .replaceAll("\\bfor: (?!1m\\b)\\w+", "for: " + SHORT_FOR)
+                        .replaceAll("\\bfor: (?!(1|2|15)m\\b)\\w+", "for: " + SHORT_FOR)
                         .replace("for: 1m", "for: " + LONG_FOR)
+                        .replaceAll("offset \\w+", "offset " + RANGE)
                         .replaceAll("\\[\\w+\\]", "[" + RANGE + "]"));
         Files.writeString(
                 scratch.resolve("prometheus.yaml"),

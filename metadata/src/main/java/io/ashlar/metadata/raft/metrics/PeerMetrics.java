@@ -3,7 +3,9 @@ package io.ashlar.metadata.raft.metrics;
 import io.ashlar.common.metrics.Export;
 import io.ashlar.common.metrics.Instances;
 import io.ashlar.common.metrics.Metrics;
+import io.ashlar.metadata.catalog.GroupState;
 import io.ashlar.metadata.raft.machine.CatalogStateMachine;
+import io.ashlar.metadata.raft.machine.Leadership;
 import io.ashlar.metadata.raft.protocol.Group;
 import io.ashlar.metadata.store.LiveTables;
 import java.io.File;
@@ -12,9 +14,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
@@ -37,6 +39,9 @@ public final class PeerMetrics implements Export {
      */
     private static final long MEASURE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    /** The interval at which problems are counted. They also change with heartbeats and time. */
+    private static final long PROBLEMS_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     /**
      * The Raft state of this peer. If it has not changed, no metric has changed either, except for
      * file sizes and backup ages.
@@ -54,30 +59,33 @@ public final class PeerMetrics implements Export {
     private final String peer;
     private final Path peerDirectory;
     private final RaftServer server;
-    private final BooleanSupplier leads;
+    private final Leadership leadership;
     private final Instances<GroupSample> peers;
     private final Instances<ClusterSample> clusters;
     private final Instances<ServerSample> servers;
     private final Instances<BackupSample> backups;
+    private final Instances<ProblemSample> problems;
     private final CountDownLatch closed = new CountDownLatch(1);
     private Optional<State> shown = Optional.empty();
     private long shownAt;
+    private OptionalLong problemsShownAt = OptionalLong.empty();
 
     public PeerMetrics(
             Metrics metrics,
             String peer,
             Path peerDirectory,
             RaftServer server,
-            BooleanSupplier leads) {
+            Leadership leadership) {
         this.metrics = metrics;
         this.peer = peer;
         this.peerDirectory = peerDirectory;
         this.server = server;
-        this.leads = leads;
+        this.leadership = leadership;
         this.peers = new Instances<>(metrics, "metadata", GroupSample.class);
         this.clusters = new Instances<>(metrics, "cluster", ClusterSample.class);
         this.servers = new Instances<>(metrics, "server", ServerSample.class);
         this.backups = new Instances<>(metrics, "backup", BackupSample.class);
+        this.problems = new Instances<>(metrics, "problem", ProblemSample.class);
         Thread.ofPlatform().daemon().name(peer + "-metrics").start(this::run);
     }
 
@@ -101,6 +109,7 @@ public final class PeerMetrics implements Export {
                 shown = Optional.of(state);
                 shownAt = now;
             }
+            showProblems(division, state, now);
         } catch (IOException | RuntimeException e) {
             // Expected before the peer has joined, while its log opens, and while a snapshot is
             // installed.
@@ -112,7 +121,7 @@ public final class PeerMetrics implements Export {
         DivisionInfo info = division.getInfo();
         RaftLog log = division.getRaftLog();
         return new State(
-                leads.getAsBoolean(),
+                leadership.leads(),
                 info.getLeaderId() != null,
                 info.getCurrentTerm(),
                 log.getNextIndex() - 1,
@@ -132,6 +141,19 @@ public final class PeerMetrics implements Export {
             long now = System.currentTimeMillis();
             backups.update(
                     state.leading ? tables.read(view -> BackupSample.of(view, now)) : Map.of());
+        }
+    }
+
+    private void showProblems(RaftServer.Division division, State state, long now) {
+        if (!state.leading) {
+            problems.update(Map.of());
+            problemsShownAt = OptionalLong.empty();
+        } else if (division.getStateMachine() instanceof CatalogStateMachine machine
+                && (problemsShownAt.isEmpty()
+                        || now - problemsShownAt.getAsLong() > PROBLEMS_NANOS)) {
+            GroupState group = leadership.group(state.applied);
+            problems.update(machine.tables().read(view -> ProblemSample.of(view, group)));
+            problemsShownAt = OptionalLong.of(now);
         }
     }
 

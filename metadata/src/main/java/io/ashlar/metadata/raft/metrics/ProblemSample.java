@@ -1,0 +1,58 @@
+package io.ashlar.metadata.raft.metrics;
+
+import io.ashlar.common.metrics.Meaning;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.GroupState;
+import io.ashlar.metadata.catalog.Reader;
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.table.TablesView;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The leader's metric for one kind of {@link Problem}. */
+record ProblemSample(
+        @Meaning("Problems of this kind that the leader lists; at most ten for some kinds.")
+                int count) {
+
+    /** Returns the samples by kind. A kind without a problem has the count 0. */
+    static Map<String, ProblemSample> of(TablesView tables, GroupState group) {
+        List<Problem> problems = new ArrayList<>();
+        if (!(Reader.answer(tables, group, new Query.ShowStatus())
+                instanceof Answer.Status status)) {
+            return Map.of();
+        }
+        problems.addAll(status.problems());
+        if (Reader.answer(tables, group, new Query.ShowBalance(false))
+                instanceof Answer.Balance balance) {
+            problems.addAll(balance.problems());
+        }
+        Map<String, ProblemSample> all = new HashMap<>();
+        kinds().forEach(kind -> all.put(kind, new ProblemSample(0)));
+        for (Problem problem : problems) {
+            all.merge(
+                    problem.kind(),
+                    new ProblemSample(1),
+                    (sum, _) -> new ProblemSample(sum.count + 1));
+        }
+        return all;
+    }
+
+    /** Returns the constants of {@link Problem}, except the kind that only commands report. */
+    private static List<String> kinds() {
+        List<String> kinds = new ArrayList<>();
+        for (Field field : Problem.class.getFields()) {
+            try {
+                if (field.get(null) instanceof String kind && !kind.equals(Problem.PEERS)) {
+                    kinds.add(kind);
+                }
+            } catch (IllegalAccessException e) {
+                throw new IllegalStateException(field.toString(), e);
+            }
+        }
+        return kinds;
+    }
+}
