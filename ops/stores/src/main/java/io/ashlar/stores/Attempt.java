@@ -7,6 +7,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import software.amazon.awssdk.core.interceptor.Context;
 import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
@@ -55,6 +56,10 @@ final class Attempt {
     private static final Duration POLL = Duration.ofMillis(250);
     private static final Duration CANCELLATION = Duration.ofSeconds(1);
 
+    /** Fewer bytes than this within the stall limit are no progress: a pack would take days. */
+    private static final int PROGRESS_BYTES = 64 << 10;
+
+    private final AtomicLong transferred = new AtomicLong();
     private final Duration responseLimit;
     private final Duration stallLimit;
     private volatile long lastProgressNanos = System.nanoTime();
@@ -130,8 +135,16 @@ final class Attempt {
         }
     }
 
-    void progress() {
+    private void progress() {
         lastProgressNanos = System.nanoTime();
+    }
+
+    /** Counts the bytes of a request or response body. */
+    void transferred(int bytes) {
+        long total = transferred.addAndGet(bytes);
+        if (total / PROGRESS_BYTES > (total - bytes) / PROGRESS_BYTES) {
+            progress();
+        }
     }
 
     /** The time since the last progress. */
@@ -149,8 +162,9 @@ final class Attempt {
         return new ByteArrayInputStream(bytes) {
             @Override
             public synchronized int read(byte[] into, int offset, int length) {
-                progress();
-                return super.read(into, offset, length);
+                int read = super.read(into, offset, length);
+                transferred(Math.max(0, read));
+                return read;
             }
         };
     }

@@ -97,7 +97,7 @@ final class S3Bodies {
                 throw new EOFException("the body ends after %d of %d bytes".formatted(at, length));
             }
             at += read;
-            attempt.progress();
+            attempt.transferred(read);
         }
         if (body.read() >= 0) {
             throw wrongResponse("the server sent more than %d bytes".formatted(length));
@@ -114,7 +114,7 @@ final class S3Bodies {
         byte[] chunk = new byte[CHUNK];
         for (int read = body.read(chunk); read >= 0; read = body.read(chunk)) {
             all.write(chunk, 0, read);
-            attempt.progress();
+            attempt.transferred(read);
         }
         return all.toByteArray();
     }
