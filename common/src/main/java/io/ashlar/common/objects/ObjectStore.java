@@ -1,8 +1,10 @@
 package io.ashlar.common.objects;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.StorageException;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Stores named objects. A write is atomic, even if the writer crashes. Names are paths separated by
@@ -59,6 +61,13 @@ public interface ObjectStore extends AutoCloseable {
     default void deleteAll(List<String> names) {
         names.forEach(this::delete);
     }
+
+    /**
+     * Limits the retries of a failing request to about a minute whenever other work waits for the
+     * caller. A store that does not retry ignores this.
+     */
+    @Internal
+    default void shortenRetriesWhile(BooleanSupplier othersWait) {}
 
     @Override
     void close();

@@ -3,6 +3,7 @@ package io.ashlar.ops.backup;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.HexFormat;
@@ -43,7 +44,10 @@ public final class BackupKey {
      * @throws StorageException {@code INVALID} if the file holds no key
      */
     public static BackupKey read(Path path) {
-        KeyFile file = KeyFile.read(path);
+        FileRequests requests = new FileRequests("the key file", path, FileRequests.Limits.DEFAULT);
+        // A command's key may come through a pipe from a program that waits for the user.
+        boolean limited = SharedStores.inUse() || requests.read(() -> Files.isRegularFile(path));
+        KeyFile file = limited ? requests.read(() -> KeyFile.read(path)) : KeyFile.read(path);
         byte[] secret = file.firstLine().getBytes(StandardCharsets.UTF_8);
         if (secret.length < LEAST_BYTES) {
             file.requireOneLine();

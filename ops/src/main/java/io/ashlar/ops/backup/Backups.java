@@ -95,9 +95,14 @@ public final class Backups implements AutoCloseable {
                                 new StorageException(
                                         ErrorCode.NOT_FOUND,
                                         "backups need ashlar-stores.jar beside the other jars"));
+        return new Backups(
+                SharedStores.open(location, () -> openObjects(location)), key, compression);
+    }
+
+    private static ObjectStore openObjects(String location) {
         int colon = location.indexOf("://");
         if (colon < 0) {
-            return new Backups(new DirectoryStore(Path.of(location)), key, compression);
+            return DirectoryStore.open(Path.of(location), FileRequests.Limits.DEFAULT);
         }
         String scheme = location.substring(0, colon);
         ObjectStores stores =
@@ -111,7 +116,7 @@ public final class Backups implements AutoCloseable {
                                         "stores of the kind '%s' are not supported: use a directory or s3://BUCKET/PREFIX"
                                                 .formatted(scheme)));
         try {
-            return new Backups(stores.open(URI.create(location)), key, compression);
+            return stores.open(URI.create(location));
         } catch (IllegalArgumentException e) {
             throw new StorageException(
                     ErrorCode.INVALID,

@@ -6,9 +6,10 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.DurableFile;
 import io.ashlar.common.objects.ObjectStore;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -17,20 +18,21 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * An object store in a directory, with one file for each object. A write is atomic and durable: 1.
  * the file is written and synced under a temporary name; 2. it is renamed; 3. the directory is
- * synced.
+ * synced. The loops report their progress to {@link FileRequests}.
  */
 final class DirectoryStore implements ObjectStore {
 
@@ -42,7 +44,19 @@ final class DirectoryStore implements ObjectStore {
 
     private static final Pattern FULL = Pattern.compile("No space left|quota exceeded");
 
+    /** The most bytes that one system call reads or writes. */
+    private static final int CHUNK_BYTES = 1 << 20;
+
+    private static final int MAX_SYNC_BYTES = 16 << 20;
+    private static final Duration SLOW_SYNC = Duration.ofSeconds(2);
+
     private final Path root;
+
+    /**
+     * The bytes to write between two syncs. A sync shows no progress, so this follows the speed of
+     * the store: a slow store must not look hung, and a fast one needs few syncs.
+     */
+    private volatile int syncBytes = CHUNK_BYTES;
 
     /**
      * Opens an existing directory. It is not created, because a disk that is not mounted must not
@@ -61,6 +75,12 @@ final class DirectoryStore implements ObjectStore {
         }
     }
 
+    /** Opens a directory so that a request fails if the file system hangs. */
+    static ObjectStore open(Path root, FileRequests.Limits limits) {
+        return new InterceptedStore(
+                new FileRequests("the store", root, limits), () -> new DirectoryStore(root));
+    }
+
     static boolean isTemporary(String file) {
         return file.startsWith(TEMPORARY);
     }
@@ -71,8 +91,12 @@ final class DirectoryStore implements ObjectStore {
 
     @Override
     public byte[] read(String name) {
-        try {
-            return Files.readAllBytes(file(name));
+        try (FileChannel in = FileChannel.open(file(name), StandardOpenOption.READ)) {
+            long size = in.size();
+            if (size > Integer.MAX_VALUE - 8) {
+                throw new StorageException(ErrorCode.IO, name + " is too large");
+            }
+            return read(name, in, 0, (int) size);
         } catch (IOException e) {
             throw unreadable(name, e);
         }
@@ -80,17 +104,29 @@ final class DirectoryStore implements ObjectStore {
 
     @Override
     public byte[] read(String name, long offset, int length) {
-        ByteBuffer bytes = ByteBuffer.allocate(length);
         try (FileChannel in = FileChannel.open(file(name), StandardOpenOption.READ)) {
-            while (bytes.hasRemaining()) {
-                if (in.read(bytes, offset + bytes.position()) < 0) {
-                    throw new StorageException(ErrorCode.CORRUPT, name + " is truncated");
-                }
-            }
-            return bytes.array();
+            return read(name, in, offset, length);
         } catch (IOException e) {
             throw unreadable(name, e);
         }
+    }
+
+    private static byte[] read(String name, FileChannel in, long offset, int length)
+            throws IOException {
+        byte[] bytes = new byte[length];
+        for (int at = 0; at < length; ) {
+            FileRequests.step();
+            int read = in.read(chunk(bytes, at), offset + at);
+            if (read < 0) {
+                throw new StorageException(ErrorCode.CORRUPT, name + " is truncated");
+            }
+            at += read;
+        }
+        return bytes;
+    }
+
+    private static ByteBuffer chunk(byte[] bytes, int at) {
+        return ByteBuffer.wrap(bytes, at, Math.min(CHUNK_BYTES, bytes.length - at));
     }
 
     @Override
@@ -101,6 +137,7 @@ final class DirectoryStore implements ObjectStore {
             makeParent(file);
             writeDurably(unfinished, bytes);
             try {
+                FileRequests.step();
                 Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
             } catch (IOException e) {
                 Files.deleteIfExists(unfinished);
@@ -141,6 +178,7 @@ final class DirectoryStore implements ObjectStore {
             return;
         }
         makeParent(directory);
+        FileRequests.step();
         try {
             Files.createDirectory(directory);
         } catch (FileAlreadyExistsException e) {
@@ -154,20 +192,35 @@ final class DirectoryStore implements ObjectStore {
     /**
      * Creates and syncs a file, and removes it if that fails, for example because the disk is full.
      */
-    private static void writeDurably(Path file, byte[] bytes) throws IOException {
+    private void writeDurably(Path file, byte[] bytes) throws IOException {
+        FileRequests.step();
         try (FileChannel out =
                 FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             try {
-                ByteBuffer left = ByteBuffer.wrap(bytes);
-                while (left.hasRemaining()) {
-                    out.write(left);
+                int synced = 0;
+                for (int at = 0; at < bytes.length; ) {
+                    FileRequests.step();
+                    at += out.write(chunk(bytes, at));
+                    if (at - synced >= syncBytes && at < bytes.length) {
+                        syncPart(out);
+                        synced = at;
+                    }
                 }
+                FileRequests.step();
                 out.force(true);
             } catch (IOException e) {
                 Files.deleteIfExists(file);
                 throw e;
             }
         }
+    }
+
+    private void syncPart(FileChannel out) throws IOException {
+        long startNanos = System.nanoTime();
+        out.force(false);
+        boolean slow = System.nanoTime() - startNanos > SLOW_SYNC.toNanos();
+        int before = syncBytes;
+        syncBytes = Math.clamp(slow ? before / 2 : 2L * before, CHUNK_BYTES, MAX_SYNC_BYTES);
     }
 
     /**
@@ -208,18 +261,24 @@ final class DirectoryStore implements ObjectStore {
     }
 
     private List<String> children(String directory) throws IOException {
-        try (Stream<Path> children = Files.list(file(directory))) {
-            return children.map(child -> String.valueOf(child.getFileName())).toList();
+        try (DirectoryStream<Path> children = Files.newDirectoryStream(file(directory))) {
+            List<String> names = new ArrayList<>();
+            for (Path child : children) {
+                FileRequests.step();
+                names.add(String.valueOf(child.getFileName()));
+            }
+            return names;
         } catch (NoSuchFileException | NotDirectoryException e) {
             requireRoot();
             return List.of();
-        } catch (UncheckedIOException e) {
-            throw new IOException(Reason.of(e), e);
+        } catch (DirectoryIteratorException e) {
+            throw Objects.requireNonNull(e.getCause());
         }
     }
 
     /** Follows symbolic links; empty if the file was deleted since it was listed. */
     private Optional<BasicFileAttributes> attributes(String name) throws IOException {
+        FileRequests.step();
         try {
             return Optional.of(Files.readAttributes(file(name), BasicFileAttributes.class));
         } catch (NoSuchFileException e) {
@@ -263,6 +322,7 @@ final class DirectoryStore implements ObjectStore {
         try {
             Set<Path> changed = new HashSet<>();
             for (String name : names) {
+                FileRequests.step();
                 if (Files.deleteIfExists(file(name))) {
                     changed.add(parent(file(name)));
                 }

@@ -5,6 +5,7 @@ import io.ashlar.common.error.StorageException;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -43,6 +44,7 @@ final class Retries {
      */
     private volatile boolean givenUp;
 
+    private volatile BooleanSupplier othersWait = () -> false;
     private long nextWarningNanos = System.nanoTime();
 
     /**
@@ -118,6 +120,11 @@ final class Retries {
         }
     }
 
+    /** Ends the long window after the stall limit whenever the condition is true. */
+    void shortenWhile(BooleanSupplier condition) {
+        othersWait = condition;
+    }
+
     private boolean hasLongWindow() {
         return answered && !givenUp && !isShuttingDown();
     }
@@ -146,12 +153,17 @@ final class Retries {
         Duration window = longWindow ? limits.window() : limits.shortWindow();
         boolean timed = !longWindow || maxAttempts.isEmpty();
         if (attempts >= maxAttempts.orElse(Integer.MAX_VALUE)
-                || (timed && failing.plus(delay).compareTo(window) > 0)) {
+                || (timed && failing.plus(delay).compareTo(window) > 0)
+                || (failing.compareTo(limits.stall()) >= 0 && othersWait.getAsBoolean())) {
             givenUp = true;
             throw new StorageException(
                     failure.code(),
-                    "%s; gave up after attempt %d and %d s"
-                            .formatted(failure.message(), attempts, failing.toSeconds()),
+                    "%s; gave up after attempt %d and %d s%s"
+                            .formatted(
+                                    failure.message(),
+                                    attempts,
+                                    failing.toSeconds(),
+                                    answered ? ": check the store and the network to it" : ""),
                     new Ended(cause));
         }
         // One failure is routine, for example on a connection that the server has closed.

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -307,6 +308,11 @@ final class S3Store implements ObjectStore {
             deletesInBatches = false;
             return Set.of();
         }
+    }
+
+    @Override
+    public void shortenRetriesWhile(BooleanSupplier othersWait) {
+        retries.shortenWhile(othersWait);
     }
 
     @Override

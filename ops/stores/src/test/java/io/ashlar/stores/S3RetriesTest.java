@@ -23,6 +23,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -146,6 +147,21 @@ class S3RetriesTest extends OnBucket {
         server.next(1, SLOW_DOWN);
         fails(ErrorCode.UNAVAILABLE, () -> store.deleteAll(List.of("a")), "SlowDown", "gave up");
         assertEquals(1, server.requests().size());
+    }
+
+    @Test
+    void givesUpAfterTheStallLimitWhileOtherWorkWaits() {
+        Retries retries =
+                new Retries(
+                        limits(FOREVER, FOREVER, INSTANT),
+                        OptionalInt.of(100),
+                        new S3Failures("vault", "the server", "us-east-1"),
+                        () -> {},
+                        _ -> {});
+        AtomicInteger checks = new AtomicInteger();
+        retries.shortenWhile(() -> checks.incrementAndGet() == 3);
+
+        fails(ErrorCode.UNAVAILABLE, () -> sendFailing(retries), "after attempt 3 ");
     }
 
     @Test

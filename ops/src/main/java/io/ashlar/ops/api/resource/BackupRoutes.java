@@ -174,7 +174,10 @@ final class BackupRoutes {
     }
 
     private Page<StoredBackup> list(Call call) {
-        List<StoredBackup> all = store(call).use(_ -> {}, backups -> list(backups, call.volume()));
+        List<StoredBackup> all =
+                jobs.stores()
+                        .use(() ->
+                                store(call).use(_ -> {}, backups -> list(backups, call.volume())));
         return call.paging().of(all, StoredBackup::name);
     }
 

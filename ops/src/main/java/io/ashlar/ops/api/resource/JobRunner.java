@@ -9,6 +9,7 @@ import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.ops.api.http.HttpRefusal;
 import io.ashlar.ops.api.route.Call;
+import io.ashlar.ops.backup.SharedStores;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.UUID;
@@ -43,6 +44,8 @@ public final class JobRunner implements AutoCloseable {
     /** Copies run one at a time, which bounds their memory. */
     private final Semaphore copySlot = new Semaphore(1, true);
 
+    private final SharedStores stores = new SharedStores(copySlot::hasQueuedThreads);
+
     /** The caller closes the client, after this runner. */
     public JobRunner(MetadataClient group) {
         this.group = group;
@@ -51,6 +54,11 @@ public final class JobRunner implements AutoCloseable {
     /** The number of jobs that run here, or wait for their turn. */
     public int running() {
         return MAX_JOBS - slots.availablePermits();
+    }
+
+    /** The backup stores of this instance. */
+    SharedStores stores() {
+        return stores;
     }
 
     /** Starts a job that copies data. It waits for the copies that were accepted before it. */
@@ -67,7 +75,7 @@ public final class JobRunner implements AutoCloseable {
                     }
                     try {
                         job.renew(); // checks that the name still means the same volume
-                        return work.apply(job);
+                        return stores.use(() -> work.apply(job));
                     } finally {
                         copySlot.release();
                     }
