@@ -7,15 +7,24 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.ops.backup.BackupHold;
+import io.ashlar.ops.backup.Hold;
 import io.ashlar.ops.tool.IfEnded;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Decides how long a restore holds its backup: for as long as its rewrite is recorded. */
 final class RestoreHolds {
+    /** The rewrite has already ended, so its command must not wait long for the store. */
+    private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(15);
+
     private RestoreHolds() {}
 
     /** Runs a rewrite, and releases the hold afterwards unless the rewrite stays recorded. */
@@ -61,16 +70,52 @@ final class RestoreHolds {
 
     /** Releases the hold of a rewrite that has ended or was replaced, if it was a restore. */
     static void release(UUID id, RewriteSource source, Consumer<String> warnings) {
+        release(id, source, RELEASE_TIMEOUT, warnings);
+    }
+
+    static void release(
+            UUID id, RewriteSource source, Duration timeout, Consumer<String> warnings) {
         if (source.kind() != RewriteSource.Kind.RESTORE) {
             return;
         }
+        tryRelease(id, source, timeout)
+                .ifPresent(reason ->
+                        warnings.accept(
+                                "backup '%s' may still be held (%s): run 'ashlar backup release %s --store %s%s'"
+                                        .formatted(
+                                                source.name(),
+                                                reason,
+                                                id,
+                                                source.store().isEmpty() ? "STORE" : source.store(),
+                                                source.keyFile().isEmpty()
+                                                        ? ""
+                                                        : " --key " + source.keyFile())));
+    }
+
+    /** Returns why the hold could not be released, if so. */
+    private static Optional<String> tryRelease(UUID id, RewriteSource source, Duration timeout) {
         String volume = VolumeExports.parseSnapshotName(source.name()).volume();
+        FutureTask<List<Hold>> release =
+                new FutureTask<>(() ->
+                        BackupRestore.storeOf(source)
+                                .use(_ -> {}, backups -> backups.release(volume, id)));
+        Thread.ofVirtual().name("release-hold").start(release);
         try {
-            BackupRestore.storeOf(source).use(_ -> {}, backups -> backups.release(volume, id));
-        } catch (StorageException e) {
-            warnings.accept(
-                    "backup '%s' may still be held (%s): run 'ashlar backup release %s'"
-                            .formatted(source.name(), e.getMessage(), id));
+            release.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return Optional.empty();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof StorageException failure) {
+                return Optional.of(String.valueOf(failure.getMessage()));
+            }
+            throw new IllegalStateException(e.getCause());
+        } catch (TimeoutException _) {
+            return Optional.of(
+                    "the store has not answered within %d s".formatted(timeout.toSeconds()));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return Optional.of("the command was interrupted");
+        } finally {
+            release.cancel(true);
         }
     }
 }

@@ -13,20 +13,29 @@ import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.ops.backup.Backups;
+import io.ashlar.ops.backup.HangingFile;
 import io.ashlar.ops.backup.SampleBackups;
+import io.ashlar.ops.cli.InProcessCommand;
 import io.ashlar.ops.console.MemoryCluster;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the deletion of a volume whose last client has just detached. */
 class VolumeDeletionTest {
 
     private static final Answer IN_USE = new Answer.Rejected(ErrorCode.IN_USE, "by server-1");
+
+    private static final UUID ID = new UUID(7, 7);
 
     private final Group group = new Group();
     private int pauses;
@@ -77,33 +86,82 @@ class VolumeDeletionTest {
         assertEquals(0, pauses);
     }
 
-    @Test
-    void releasesTheBackupOfAnInterruptedRestore(@TempDir Path store) {
+    private static RewriteSource restoreFrom(Path store, String keyFile) {
+        return new RewriteSource(
+                RewriteSource.Kind.RESTORE, "db@monday", "1", 0, store.toString(), keyFile, false);
+    }
+
+    /** Returns a cluster whose volume "v" has a restore that holds a backup in the store. */
+    private static MemoryCluster restoring(Path store) {
         MemoryCluster cluster = new MemoryCluster();
         cluster.create("v", 1);
-        cluster.create("other", 1);
-        UUID id = new UUID(7, 7);
-        RewriteSource source =
-                new RewriteSource(
-                        RewriteSource.Kind.RESTORE,
-                        "db@monday",
-                        "1",
-                        0,
-                        store.toString(),
-                        "",
-                        false);
         VolumeId volume = MetadataRequests.over(cluster).volume("v").volume().id();
         RewriteRow row =
                 RewriteRow.of(
-                        volume, id, source, "until", RewriteProgress.Undo.SNAPSHOT, id, "a test");
+                        volume,
+                        ID,
+                        restoreFrom(store, ""),
+                        "until",
+                        RewriteProgress.Undo.SNAPSHOT,
+                        ID,
+                        "a test");
         cluster.submit(new Command.StartRewrite(row, 0, false));
         try (Backups backups = SampleBackups.create(store, "monday")) {
-            backups.hold(backups.find("db", Optional.of("monday")), id, "a test").close();
-
-            new VolumeDeletion(cluster).run(new DeleteVolume("other", true), Assertions::fail);
-            assertEquals(1, backups.holds(Optional.empty()).size());
-            new VolumeDeletion(cluster).run(new DeleteVolume("v", true), Assertions::fail);
-            assertEquals(List.of(), backups.holds(Optional.empty()));
+            backups.hold(backups.find("db", Optional.of("monday")), ID, "a test").close();
         }
+        return cluster;
+    }
+
+    private static int holds(Path store) {
+        try (Backups backups = Backups.open(store.toString(), Optional.empty())) {
+            return backups.holds(Optional.empty()).size();
+        }
+    }
+
+    @Test
+    void releasesTheBackupOfAnInterruptedRestore(@TempDir Path store) {
+        MemoryCluster cluster = restoring(store);
+        cluster.create("other", 1);
+
+        new VolumeDeletion(cluster).run(new DeleteVolume("other", true), Assertions::fail);
+        assertEquals(1, holds(store));
+        new VolumeDeletion(cluster).run(new DeleteVolume("v", true), Assertions::fail);
+        assertEquals(0, holds(store));
+    }
+
+    @Test
+    void deletesTheVolumeIfTheStoreFailsAndTheAdviceReleasesTheHold(@TempDir Path directory)
+            throws IOException {
+        Path store = Files.createDirectory(directory.resolve("store"));
+        MemoryCluster cluster = restoring(store);
+        Path unmounted = Files.move(store, directory.resolve("unmounted"));
+        List<String> warnings = new ArrayList<>();
+
+        new VolumeDeletion(cluster).run(new DeleteVolume("v", true), warnings::add);
+
+        assertEquals(Optional.empty(), MetadataRequests.over(cluster).findVolume("v"));
+        Files.move(unmounted, store);
+        assertEquals(1, holds(store));
+        String advice = warnings.getFirst().replaceAll(".*run 'ashlar (.*)'", "$1");
+        InProcessCommand.run(cluster, List.of(advice.split(" ", -1)));
+        assertEquals(0, holds(store));
+    }
+
+    @Test
+    @Timeout(30)
+    void doesNotWaitForAStoreThatHangs(@TempDir Path store) throws Exception {
+        Path key = store.resolve("key");
+        List<String> warnings = new ArrayList<>();
+
+        try (HangingFile _ = new HangingFile(key)) {
+            RestoreHolds.release(
+                    ID, restoreFrom(store, key.toString()), Duration.ofMillis(200), warnings::add);
+        }
+
+        assertEquals(
+                List.of(
+                        "backup 'db@monday' may still be held (the store has not answered within 0 s): run 'ashlar backup release %s --store %s --key %s'"
+                                .formatted(ID, store, key)),
+                warnings);
     }
 }
