@@ -13,6 +13,7 @@ final class Run {
     private final long startedNanos;
     private final Thread thread;
     private final AtomicBoolean cancelled = new AtomicBoolean();
+    private volatile long cancelledNanos;
     private volatile Optional<Command.EndJob> outcome = Optional.empty();
 
     /**
@@ -54,15 +55,19 @@ final class Run {
         if (outcome.isPresent() || cancelled.getAndSet(true)) {
             return false;
         }
+        cancelledNanos = System.nanoTime();
         work.cancel();
         thread.interrupt();
         return true;
     }
 
-    /** Waits for the run to end, and returns whether it ended within the limit. */
+    /**
+     * Waits for a cancelled run to end, until {@code limit} after its cancellation. Returns whether
+     * it has ended.
+     */
     boolean awaitEnd(Duration limit) {
         try {
-            return thread.join(limit);
+            return thread.join(limit.minusNanos(System.nanoTime() - cancelledNanos));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

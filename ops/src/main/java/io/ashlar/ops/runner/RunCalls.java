@@ -13,10 +13,12 @@ import java.util.function.Function;
 
 /**
  * Sends the requests of one backup run to the metadata group. A backup must survive an election or
- * a restart of the group, so each request is retried with backoff until it is answered or the run
- * is cancelled. Thread-safe.
+ * a restart of the group, so each request is retried with backoff until it is answered, the run is
+ * cancelled, or {@link #TIMEOUT} has passed. Thread-safe.
  */
 final class RunCalls {
+    private static final Duration TIMEOUT = Duration.ofMinutes(15);
+
     private final MetadataClient metadata;
     private final RunnerClock clock;
     private volatile boolean cancelled;
@@ -37,6 +39,7 @@ final class RunCalls {
     /** Repeats a call while the group is unavailable. */
     <T> T repeat(Function<MetadataClient, T> call) {
         Backoff backoff = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(5));
+        long startNanos = clock.nanos();
         while (true) {
             checkNotCancelled();
             try {
@@ -44,6 +47,13 @@ final class RunCalls {
             } catch (StorageException e) {
                 if (e.code() != ErrorCode.UNAVAILABLE) {
                     throw e;
+                }
+                if (clock.nanos() - startNanos > TIMEOUT.toNanos()) {
+                    throw new StorageException(
+                            ErrorCode.UNAVAILABLE,
+                            "the metadata group has not answered a request for %d minutes (%s): see 'ashlar status'"
+                                    .formatted(TIMEOUT.toMinutes(), e.getMessage()),
+                            e);
                 }
                 pause(backoff.next());
             }

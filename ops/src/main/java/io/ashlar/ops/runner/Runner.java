@@ -9,6 +9,7 @@ import io.ashlar.common.metrics.Metrics;
 import io.ashlar.common.time.Backoff;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.raft.RaftMetadataClient;
+import io.ashlar.ops.backup.SharedStores;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -63,14 +64,21 @@ public final class Runner implements AutoCloseable {
         client.countIn(metrics);
         this.metadata = client;
         RunnerClock clock = RunnerClock.SYSTEM;
+        // A runner does not know whether schedules wait, and a failed run is retried anyway.
+        SharedStores stores = new SharedStores(() -> true);
         BackupJob.Context context =
                 new BackupJob.Context(
-                        client, tls, StoreDestination::new, new TableExports(clock), clock);
+                        client,
+                        tls,
+                        (cluster, job) -> stores.use(() -> new StoreDestination(cluster, job)),
+                        new TableExports(clock),
+                        clock);
         // The id is below 2^53, so that JSON parsers that use doubles read it exactly from a table
         // export.
         long id = new SecureRandom().nextLong(1, 1L << 53);
         this.session = new RunnerSession(id, name, context, CANCEL_LIMIT, metrics, wake::release);
-        metrics.show("runner", name, RunnerReading.class, session::reading);
+        metrics.show(
+                "runner", name, RunnerReading.class, () -> session.reading(stores.unresponsive()));
     }
 
     /**

@@ -8,7 +8,9 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.ops.action.Answers;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +24,11 @@ import org.slf4j.LoggerFactory;
 final class RunnerSession {
     private static final Logger LOG = LoggerFactory.getLogger(RunnerSession.class);
 
+    /**
+     * The most cancelled runs that may still be blocked when another run starts, to bound the heap.
+     */
+    static final int MAX_CANCELLED = 3;
+
     private final long id;
     private final String name;
     private final BackupJob.Context context;
@@ -29,6 +36,7 @@ final class RunnerSession {
     private final Runnable wake;
     private final Meter succeeded;
     private final Meter failed;
+    private final List<Run> cancelled = new CopyOnWriteArrayList<>();
     private volatile Optional<Run> run = Optional.empty();
     private volatile boolean registered;
     private boolean counted;
@@ -36,7 +44,7 @@ final class RunnerSession {
     /**
      * Creates the session without sending a request.
      *
-     * @param cancelLimit how long to wait for a cancelled run to end
+     * @param cancelLimit how long after its cancellation a run is waited for
      * @param wake a callback, invoked on any thread, that requests the next step immediately
      */
     RunnerSession(
@@ -72,7 +80,10 @@ final class RunnerSession {
         if (current.isEmpty() && run.map(Run::cancel).orElse(false)) {
             LOG.warn("cancelling the current backup: it was unscheduled or reassigned");
             count(false);
+            run.ifPresent(cancelled::add);
+            run = Optional.empty();
         }
+        cancelled.removeIf(last -> last.outcome().isPresent());
         registered = !told.runners().isEmpty();
         if (!registered) {
             submit(new Command.RegisterRunner(id, name));
@@ -89,15 +100,16 @@ final class RunnerSession {
     }
 
     private void start(JobRow job) {
-        // Run only one backup at a time, to bound heap use. If the cancelled one has not ended,
-        // fail the new job, so that the leader assigns it to another runner.
-        if (working().filter(last -> !last.awaitEnd(cancelLimit)).isPresent()) {
+        // A cancelled run has no more effect, but gets a moment to free its memory and its lock.
+        cancelled.removeIf(last -> last.awaitEnd(cancelLimit));
+        if (cancelled.size() > MAX_CANCELLED) {
             submit(
                     new Command.EndJob(
                             job.id(),
                             job.state().epoch(),
                             false,
-                            "runner '%s' is still busy with a cancelled backup".formatted(name)));
+                            "runner '%s' is still busy with %d cancelled backups: restart it if this lasts"
+                                    .formatted(name, cancelled.size())));
             return;
         }
         Run next = new Run(job, context, wake);
@@ -132,11 +144,8 @@ final class RunnerSession {
     void end() {
         Optional<Command.EndJob> outcome =
                 run.flatMap(Run::outcome).filter(Command.EndJob::complete);
-        working()
-                .ifPresent(last -> {
-                    last.cancel();
-                    last.awaitEnd(cancelLimit);
-                });
+        working().filter(Run::cancel).ifPresent(cancelled::add);
+        cancelled.forEach(last -> last.awaitEnd(cancelLimit));
         if (registered) {
             outcome.ifPresent(context.metadata()::submit); // refused if the run has ended already
             submit(new Command.RemoveRunner(id, false));
@@ -151,7 +160,7 @@ final class RunnerSession {
         return registered;
     }
 
-    RunnerReading reading() {
+    RunnerReading reading(int unresponsiveStores) {
         long now = context.clock().nanos();
         return working()
                 .map(last ->
@@ -159,7 +168,11 @@ final class RunnerSession {
                                 registered,
                                 true,
                                 (now - last.startedNanos()) / 1e9,
-                                last.progress()))
-                .orElseGet(() -> new RunnerReading(registered, false, 0, 0));
+                                last.progress(),
+                                unresponsiveStores,
+                                cancelled.size()))
+                .orElseGet(() ->
+                        new RunnerReading(
+                                registered, false, 0, 0, unresponsiveStores, cancelled.size()));
     }
 }

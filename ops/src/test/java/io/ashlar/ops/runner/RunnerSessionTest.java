@@ -336,18 +336,53 @@ class RunnerSessionTest {
     }
 
     @Test
-    void aRemovedScheduleIsCancelledAndNoSecondRunStartsBesideIt() throws Exception {
+    void aRemovedScheduleThatHangsDelaysNoOtherAndChangesNothingLater() throws Exception {
         schedule(THREE, "data");
         Semaphore release = startBlockedRun();
         catalog.submit(new Command.RemoveJob(catalog.job().id()));
         schedule(THREE, "log");
         startRun();
-        assertEquals(
-                "runner 'r1' is still busy with a cancelled backup",
-                catalog.job().state().failure());
+
+        assertEquals("", finishRun().failure());
+        assertFalse(session.reading(0).busy());
+        assertEquals(1, session.reading(0).cancelledRuns());
+        calls.clear();
         release.release();
         ended.acquire();
-        assertEquals(List.of("save data", "interrupted true", "close"), calls);
+        assertEquals(List.of("interrupted true", "close"), calls);
+    }
+
+    @Test
+    void noRunStartsBesideTooManyCancelledOnes() throws Exception {
+        List<Semaphore> releases = new ArrayList<>();
+        for (int run = 0; run <= RunnerSession.MAX_CANCELLED; run++) {
+            schedule(THREE, "data");
+            releases.add(startBlockedRun());
+            catalog.submit(new Command.RemoveJob(catalog.job().id()));
+        }
+        schedule(THREE, "log");
+        startRun();
+
+        assertEquals(
+                "runner 'r1' is still busy with 4 cancelled backups: restart it if this lasts",
+                catalog.job().state().failure());
+        releases.forEach(Semaphore::release);
+        ended.acquire(releases.size());
+        startRun();
+        assertEquals("", finishRun().failure());
+    }
+
+    @Test
+    void aRequestThatTheGroupNeverAnswersFailsTheRun() throws Exception {
+        schedule(THREE, "data");
+        during.put("save data", () -> lostReplies.set(1000));
+        startRun();
+        ended.acquire();
+        lostReplies.set(0);
+        session.step();
+
+        String failure = catalog.job().state().failure();
+        assertTrue(failure.contains("has not answered a request for 15 minutes"), failure);
     }
 
     @Test
