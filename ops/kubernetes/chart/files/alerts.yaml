@@ -109,6 +109,13 @@ groups:
     annotations:
       summary: "a repair, resync or flatten cannot finish: {{ $labels.kind }}"
       command: ashlar explain
+  - alert: AshlarCopyStalled
+    expr: max(ashlar_cluster_problems{kind="copy-stalled"}) > 0
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "a repair, resync, move or flatten of {{ $value }} volumes makes no progress"
+      command: ashlar status
   - alert: AshlarSnapshotScheduleFailing
     expr: max(ashlar_cluster_problems{kind="schedule"}) > 0
     for: 5m

@@ -146,7 +146,8 @@ final class ReportCodec {
                 p.hasDemand()
                         ? RecordMapper.decode(p.getDemand(), SpaceDemand.class)
                         : SpaceDemand.NONE,
-                p.hasCheck() ? Optional.of(decode(p.getCheck())) : Optional.empty());
+                p.hasCheck() ? Optional.of(decode(p.getCheck())) : Optional.empty(),
+                List.of());
     }
 
     private static ServerReport.VolumeUse decode(Requests.VolumeUse p) {

@@ -1,5 +1,7 @@
 package io.ashlar.metadata.model;
 
+import io.ashlar.common.api.Internal;
+
 /**
  * A condition that needs an operator's attention.
  *
@@ -27,6 +29,9 @@ public record Problem(String kind, String subject, String message) {
 
     /** A repair, resync or flatten of the volume waits until a device has enough free space. */
     public static final String WAITS_FOR_SPACE = "waits-for-space";
+
+    /** A repair, resync, move or flatten of the volume makes no progress. */
+    @Internal public static final String COPY_STALLED = "copy-stalled";
 
     /** A revert, restore or import was interrupted, and its volume cannot be used. */
     public static final String REWRITE_INTERRUPTED = "rewrite-interrupted";

@@ -17,6 +17,8 @@ import java.util.Optional;
  * @param demand its background work that needs space
  * @param check what it has found by comparing its mirrors with the tables; empty if it runs an
  *     earlier version
+ * @param stalled the copies that the leader has found to be stalled. The leader adds them to its
+ *     own copy of the report, so they are never encoded
  */
 @Internal
 public record ServerLoad(
@@ -25,7 +27,8 @@ public record ServerLoad(
         boolean copying,
         List<UnreadableRange> unreadable,
         SpaceDemand demand,
-        Optional<MirrorCheck> check) {
+        Optional<MirrorCheck> check,
+        List<StalledCopy> stalled) {
 
     /** The maximum number of mirrors in a report, which bounds the size of a heartbeat. */
     public static final int MAX_MIRRORS = 256;
@@ -55,6 +58,7 @@ public record ServerLoad(
         devices = List.copyOf(devices);
         mirrors = List.copyOf(mirrors);
         unreadable = List.copyOf(unreadable);
+        stalled = List.copyOf(stalled);
     }
 
     /** Creates a load without a demand for space. */
@@ -63,36 +67,42 @@ public record ServerLoad(
             List<MirrorSize> mirrors,
             boolean copying,
             List<UnreadableRange> unreadable) {
-        this(devices, mirrors, copying, unreadable, SpaceDemand.NONE, Optional.empty());
+        this(devices, mirrors, copying, unreadable, SpaceDemand.NONE, Optional.empty(), List.of());
     }
 
     /** Returns a copy with these latencies. */
     public ServerLoad withDevices(List<DeviceLatency> next) {
-        return new ServerLoad(next, mirrors, copying, unreadable, demand, check);
+        return new ServerLoad(next, mirrors, copying, unreadable, demand, check, stalled);
     }
 
     /** Returns a copy with these mirror sizes. */
     public ServerLoad withMirrors(List<MirrorSize> next) {
-        return new ServerLoad(devices, next, copying, unreadable, demand, check);
+        return new ServerLoad(devices, next, copying, unreadable, demand, check, stalled);
     }
 
     /** Returns a copy with this copy activity. */
     public ServerLoad withCopying(boolean next) {
-        return new ServerLoad(devices, mirrors, next, unreadable, demand, check);
+        return new ServerLoad(devices, mirrors, next, unreadable, demand, check, stalled);
     }
 
     /** Returns a copy with these unreadable ranges. */
     public ServerLoad withUnreadable(List<UnreadableRange> next) {
-        return new ServerLoad(devices, mirrors, copying, next, demand, check);
+        return new ServerLoad(devices, mirrors, copying, next, demand, check, stalled);
     }
 
     /** Returns a copy with this demand for space. */
     public ServerLoad withDemand(SpaceDemand next) {
-        return new ServerLoad(devices, mirrors, copying, unreadable, next, check);
+        return new ServerLoad(devices, mirrors, copying, unreadable, next, check, stalled);
     }
 
     /** Returns a copy with this check. */
     public ServerLoad withCheck(MirrorCheck next) {
-        return new ServerLoad(devices, mirrors, copying, unreadable, demand, Optional.of(next));
+        return new ServerLoad(
+                devices, mirrors, copying, unreadable, demand, Optional.of(next), stalled);
+    }
+
+    /** Returns a copy with these stalled copies. */
+    public ServerLoad withStalled(List<StalledCopy> next) {
+        return new ServerLoad(devices, mirrors, copying, unreadable, demand, check, next);
     }
 }

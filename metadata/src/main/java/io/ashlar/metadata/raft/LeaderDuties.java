@@ -8,6 +8,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Balancer;
+import io.ashlar.metadata.catalog.CopyWatch;
 import io.ashlar.metadata.catalog.GroupState;
 import io.ashlar.metadata.catalog.Handovers;
 import io.ashlar.metadata.catalog.JobScheduler;
@@ -97,6 +98,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private final Handovers handovers = new Handovers();
     private final Reconnects reconnects = new Reconnects();
     private final Repairs repairs = new Repairs();
+    private final CopyWatch copies = new CopyWatch();
     private final Balancer balancer = new Balancer();
     private final Schedules schedules = new Schedules();
     private final JobScheduler jobs =
@@ -367,6 +369,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             ledTerm = term;
             sessions.restart();
             repairs.restart();
+            copies.restart();
             balancer.restart();
             schedules.restart();
             jobs.restart();
@@ -450,6 +453,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         List<Command> due = new ArrayList<>(sessions.due(view, now));
         if (planning) {
             due.addAll(repairs.due(view, observed, now));
+            copies.poll(view, observed, now);
             due.addAll(balancer.due(view, group(0), now));
             due.addAll(schedules.due(view, observed.reports(), System.currentTimeMillis(), now));
             due.addAll(jobs.due(view, observed.nowMillis(), now));
@@ -475,7 +479,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
                 .named()
                 .forEach((address, name) ->
                         known.put(name, address.equals(here) ? Event.LEVEL : levels.of(address)));
-        Map<ServerId, ServerReport> reports = reachability.reports(view);
+        Map<ServerId, ServerReport> reports = copies.addTo(reachability.reports(view));
         return new Observed(
                 reports,
                 Reachability.cutOff(view, reports),

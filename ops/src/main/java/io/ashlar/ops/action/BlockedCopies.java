@@ -6,6 +6,7 @@ import io.ashlar.common.id.ExtentId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.UnreadableRange;
 import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeView;
@@ -14,15 +15,23 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Ends the wait for a copy that cannot finish, because its coordinator reports unreadable data. */
+/**
+ * Ends the wait for a copy that cannot finish, because it has stalled or its coordinator reports
+ * unreadable data.
+ */
 final class BlockedCopies {
 
     private final MetadataRequests metadata;
     private final List<UnreadableRange> ranges;
+    private final List<Problem> stalled;
 
     /** Takes the ranges from a list of servers that includes their reports. */
     BlockedCopies(MetadataRequests metadata, Answer.Servers servers) {
         this.metadata = metadata;
+        this.stalled =
+                servers.problems().stream()
+                        .filter(problem -> problem.kind().equals(Problem.COPY_STALLED))
+                        .toList();
         this.ranges =
                 servers.reports().values().stream()
                         .flatMap(report -> report.load().unreadable().stream())
@@ -38,9 +47,17 @@ final class BlockedCopies {
 
     /**
      * Throws {@code CORRUPT} if a resync is blocked in an extent that has one of the awaited
-     * mirrors.
+     * mirrors, and {@code UNAVAILABLE} if a copy has stalled in a volume that has one.
      */
     void checkResyncs(Predicate<LocationRow> awaited) {
+        for (Problem problem : stalled) {
+            if (Answers.retryWhileUnavailable(
+                            () -> new VolumeLookup(metadata).find(problem.subject()))
+                    .filter(view -> view.locations().values().stream().anyMatch(awaited))
+                    .isPresent()) {
+                throw new StorageException(ErrorCode.UNAVAILABLE, problem.message());
+            }
+        }
         for (UnreadableRange range : ranges) {
             if (!range.inherited()) {
                 volume(range)
@@ -52,8 +69,16 @@ final class BlockedCopies {
         }
     }
 
-    /** Throws {@code CORRUPT} if any copy of this volume is blocked. */
+    /**
+     * Throws {@code CORRUPT} if any copy of this volume is blocked, and {@code UNAVAILABLE} if one
+     * has stalled.
+     */
     void checkVolume(VolumeView view) {
+        for (Problem problem : stalled) {
+            if (problem.subject().equals(VolumeReference.of(view))) {
+                throw new StorageException(ErrorCode.UNAVAILABLE, problem.message());
+            }
+        }
         for (UnreadableRange range : ranges) {
             if (range.volume().equals(view.volume().id())) {
                 throw blocked(range, view);

@@ -33,8 +33,8 @@ public final class VolumeFlatten {
     /**
      * Requests the copy, and waits until the volume has no parent.
      *
-     * @throws StorageException {@code UNAVAILABLE} after the timeout; {@code NOT_FOUND} if the
-     *     volume is deleted meanwhile; {@code CORRUPT} if a block is unreadable
+     * @throws StorageException {@code UNAVAILABLE} after the timeout, or if the copy stalls; {@code
+     *     NOT_FOUND} if the volume is deleted meanwhile; {@code CORRUPT} if a block is unreadable
      */
     public VolumeView run(Optional<Duration> timeout, Progress progress) {
         Polling polling = new Polling();

@@ -196,6 +196,7 @@ public final class Problems {
                 .limit(MAX_LISTED_VOLUMES)
                 .forEach(problems::add);
         problems.addAll(SpaceWaits.find(tables, leader, availability));
+        problems.addAll(StalledCopies.find(tables, leader));
         problems.addAll(InterruptedRewrites.find(tables, leader));
         for (ScheduleRow schedule : tables.schedules().rows()) {
             if (!schedule.failure().isEmpty()) {

@@ -46,6 +46,8 @@ public final class ProblemLogger {
                     "server '%s' no longer has a slow device".formatted(key.subject());
             case Problem.WAITS_FOR_SPACE ->
                     "volume '%s' no longer waits for space".formatted(key.subject());
+            case Problem.COPY_STALLED ->
+                    "volume '%s' no longer has a stalled copy".formatted(key.subject());
             case Problem.NO_RUNNER -> "no backup schedule lacks a runner any more";
             default -> "server '%s' is no longer %s".formatted(key.subject(), key.kind());
         };
