@@ -43,6 +43,7 @@ import io.ashlar.dataplane.server.control.PeriodicTasks;
 import io.ashlar.dataplane.server.control.ReachabilityCheck;
 import io.ashlar.dataplane.server.control.Reconnections;
 import io.ashlar.dataplane.server.control.Registration;
+import io.ashlar.dataplane.server.control.SizeReports;
 import io.ashlar.dataplane.server.control.SpaceGrants;
 import io.ashlar.dataplane.server.device.DeviceAdmission;
 import io.ashlar.dataplane.server.device.DeviceClassReports;
@@ -359,6 +360,12 @@ public final class StorageServer implements AutoCloseable {
                 tasks);
         tasks.every(REPORT_DEVICES, "devices", maintenance::reportFailedDevices);
         tasks.every(READ_METRICS, "metrics", () -> serverMetrics.poll(maintenance.slowDevices()));
+        SizeReports sizes = new SizeReports(self, client);
+        tasks.withDelay(
+                SizeReports.INTERVAL,
+                _ -> sizes.pause(),
+                "sizes",
+                () -> sizes.poll(System.nanoTime()));
         ScrubReports reports = new ScrubReports(client, placements);
         DeviceClassReports classes = new DeviceClassReports(client, config.server());
         Runnable retryClasses =
@@ -373,6 +380,7 @@ public final class StorageServer implements AutoCloseable {
                         placements,
                         store -> {
                             Path directory = devices.directory(store);
+                            sizes.add(store.device(), store::countSpace);
                             serverMetrics.add(
                                     scrub(
                                             config.scrub(),

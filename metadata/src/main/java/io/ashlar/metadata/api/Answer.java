@@ -10,6 +10,7 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.BackupRow;
+import io.ashlar.metadata.model.ClassUsage;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
@@ -21,6 +22,7 @@ import io.ashlar.metadata.model.MoveView;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.OperationRow;
+import io.ashlar.metadata.model.PrefixUsage;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.PublishedSubsystem;
 import io.ashlar.metadata.model.Quota;
@@ -35,6 +37,7 @@ import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeUsage;
 import io.ashlar.metadata.model.VolumeView;
 import java.time.Duration;
 import java.util.List;
@@ -626,6 +629,37 @@ public sealed interface Answer {
         /** Copies the list. */
         public Rewrites {
             rows = List.copyOf(rows);
+        }
+    }
+
+    /**
+     * The space of the cluster.
+     *
+     * @param prefixes the selected prefix, and the prefixes of tokens that begin with it
+     * @param volumes a page of the volumes, largest first, without the lists of their snapshots
+     * @param next the cursor of the next page; empty after the last
+     */
+    @Internal
+    record SpaceUsage(
+            List<ClassUsage> classes,
+            List<PrefixUsage> prefixes,
+            List<VolumeUsage> volumes,
+            String next)
+            implements Answer {
+        /** Copies the lists. */
+        public SpaceUsage {
+            classes = List.copyOf(classes);
+            prefixes = List.copyOf(prefixes);
+            volumes = List.copyOf(volumes);
+        }
+    }
+
+    /** The space of volumes and their snapshots. */
+    @Internal
+    record VolumeUsages(List<VolumeUsage> volumes) implements Answer {
+        /** Copies the list. */
+        public VolumeUsages {
+            volumes = List.copyOf(volumes);
         }
     }
 

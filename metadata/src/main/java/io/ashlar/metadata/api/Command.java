@@ -33,6 +33,7 @@ import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.SnapshotGroup;
+import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.UnlistedMirror;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
@@ -745,6 +746,13 @@ public sealed interface Command {
     record CreateToken(
             String name, String hash, Role role, String prefix, Quota quota, Duration lifetime)
             implements Command {}
+
+    /**
+     * Creates an API token that also limits what its volumes store. Answered like {@link
+     * CreateToken}.
+     */
+    @Internal
+    record CreateLimitedToken(CreateToken token, StorageQuota storage) implements Command {}
 
     /** Removes an API token, with its receipts and operations. */
     @Internal

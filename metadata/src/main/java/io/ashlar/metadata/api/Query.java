@@ -5,6 +5,7 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotKey;
@@ -271,6 +272,61 @@ public sealed interface Query {
     /** Asks what space is reserved on a server and granted to it. Answered with {@code Space}. */
     @Internal
     record ShowSpace(ServerId server) implements Query {}
+
+    /**
+     * Tells the leader which of a server's mirrors have changed in size. Answered with {@code
+     * Done}, or with {@code CONFLICT} if the leader lacks an earlier report: the server then starts
+     * again at 0.
+     *
+     * @param number counts the reports; 0 discards the earlier ones
+     * @param listed the devices of which the reports so far include every mirror that is not empty
+     */
+    @Internal
+    record ReportSizes(
+            ServerId server,
+            long nonce,
+            long number,
+            List<MirrorSpace> changed,
+            List<DeviceId> listed)
+            implements Query {
+        /** Copies the lists. */
+        public ReportSizes {
+            changed = List.copyOf(changed);
+            listed = List.copyOf(listed);
+        }
+    }
+
+    /**
+     * Asks for the space by class and by prefix, and for a page of the volumes, largest first.
+     * Answered with {@code SpaceUsage}.
+     *
+     * @param prefix selects the volumes whose names begin with it
+     * @param deviceClass selects the mirrors on the devices of this class; empty for all
+     * @param after the previous answer's {@code next}; empty for the first page
+     * @param limit the maximum number of volumes, at most {@link #MAX_VOLUMES}
+     */
+    @Internal
+    record ShowUsage(String prefix, String deviceClass, String after, int limit) implements Query {
+        /** The maximum number of volumes in an answer. */
+        public static final int MAX_VOLUMES = 1000;
+    }
+
+    /**
+     * Asks for the space of volumes and of each of their snapshots. Answered with {@code
+     * VolumeUsages}, which omits the volumes that do not exist.
+     *
+     * @param volumes at most {@link #MAX_VOLUMES}
+     */
+    @Internal
+    record ShowVolumeUsage(List<VolumeId> volumes) implements Query {
+        /** The maximum number of volumes in a query. */
+        public static final int MAX_VOLUMES = 32;
+
+        /** Copies the list. */
+        public ShowVolumeUsage {
+            volumes = List.copyOf(volumes);
+        }
+    }
 
     /**
      * Lists the volumes and snapshots that are published to an NVMe host. Answered with {@code

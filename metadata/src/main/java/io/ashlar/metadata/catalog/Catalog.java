@@ -77,6 +77,9 @@ public final class Catalog implements MetadataClient {
         if (query instanceof Query.Heartbeat heartbeat) {
             reachability.heard(heartbeat);
         }
+        if (query instanceof Query.ReportSizes sizes) {
+            return reachability.heard(sizes);
+        }
         return Reader.answer(tables, group(), query);
     }
 

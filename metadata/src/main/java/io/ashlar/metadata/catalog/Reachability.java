@@ -1,6 +1,9 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.common.api.Internal;
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
@@ -30,6 +33,7 @@ public final class Reachability {
     private record LastReport(long nonce, ServerReport report) {}
 
     private final Map<ServerId, LastReport> lastReports = new HashMap<>();
+    private final Map<ServerId, SizeLedger> ledgers = new HashMap<>();
 
     /** Creates a tracker without reports. */
     public Reachability() {}
@@ -37,6 +41,7 @@ public final class Reachability {
     /** Discards all reports after an election. */
     public synchronized void restart() {
         lastReports.clear();
+        ledgers.clear();
     }
 
     /** Records the report that a heartbeat carries. */
@@ -44,13 +49,34 @@ public final class Reachability {
         lastReports.put(heartbeat.server(), new LastReport(heartbeat.nonce(), heartbeat.report()));
     }
 
-    /** Returns the last report of each live server process. */
+    /** Records the sizes that a server reports, and returns the answer for it. */
+    @Internal
+    public synchronized Answer heard(Query.ReportSizes report) {
+        if (report.number() == 0) {
+            ledgers.put(report.server(), new SizeLedger(report.nonce()));
+        }
+        SizeLedger ledger = ledgers.get(report.server());
+        return ledger != null && ledger.add(report)
+                ? new Answer.Done()
+                : new Answer.Rejected(
+                        ErrorCode.CONFLICT, "the leader lacks the earlier size reports");
+    }
+
+    private ServerReport withSizes(ServerRow server, ServerReport report) {
+        SizeLedger ledger = ledgers.get(server.id());
+        return ledger != null && ledger.isOf(server.nonce())
+                ? report.withLoad(report.load().withSizes(ledger))
+                : report;
+    }
+
+    /** Returns the last report of each live server process, with the sizes that it has reported. */
     public synchronized Map<ServerId, ServerReport> reports(TablesView tables) {
         Map<ServerId, ServerReport> reports = new HashMap<>();
         for (ServerRow row : tables.servers().rows()) {
             Optional.ofNullable(lastReports.get(row.id()))
                     .filter(s -> row.state() == ServerState.ALIVE && s.nonce == row.nonce())
-                    .ifPresent(s -> reports.put(row.id(), current(tables, s.report)));
+                    .ifPresent(
+                            s -> reports.put(row.id(), withSizes(row, current(tables, s.report))));
         }
         return reports;
     }

@@ -16,6 +16,7 @@ import io.ashlar.metadata.catalog.query.Problems;
 import io.ashlar.metadata.catalog.query.ServerSpace;
 import io.ashlar.metadata.catalog.query.SnapshotLists;
 import io.ashlar.metadata.catalog.query.SubsystemLists;
+import io.ashlar.metadata.catalog.query.UsageLists;
 import io.ashlar.metadata.catalog.query.VolumeLists;
 import io.ashlar.metadata.catalog.rules.CopyBudgetRule;
 import io.ashlar.metadata.catalog.rules.HoldRule;
@@ -78,6 +79,9 @@ public final class Reader {
             case Query.RunnerHeartbeat q -> JobLists.answer(tables, group.view(), q);
             case Query.ListServers q -> servers(tables, group, q.details());
             case Query.ShowSpace q -> ServerSpace.answer(tables, group.view(), q.server());
+            case Query.ShowUsage q -> UsageLists.answer(tables, group.view(), q);
+            case Query.ShowVolumeUsage q -> UsageLists.answer(tables, group.view(), q);
+            case Query.ReportSizes _ -> new Answer.Done(); // the caller records it
             case Query.ShowMaintenance q ->
                     MaintenanceProgress.answer(tables, group.view(), q.server());
             case Query.ListMirrors q -> MirrorLists.answer(tables, q);

@@ -147,7 +147,8 @@ final class ReportCodec {
                         ? RecordMapper.decode(p.getDemand(), SpaceDemand.class)
                         : SpaceDemand.NONE,
                 p.hasCheck() ? Optional.of(decode(p.getCheck())) : Optional.empty(),
-                List.of());
+                List.of(),
+                Optional.empty());
     }
 
     private static ServerReport.VolumeUse decode(Requests.VolumeUse p) {

@@ -67,7 +67,7 @@ public sealed interface Event {
     /**
      * The highest feature level that this version can apply, for events and for {@link Stamped}.
      */
-    int LEVEL = 9;
+    int LEVEL = 10;
 
     // The following constants are released. New code uses Feature.
 
@@ -831,7 +831,8 @@ public sealed interface Event {
 
         @Override
         public int level() {
-            return Feature.TOKENS.peerLevel();
+            return (token.storage().isPresent() ? Feature.STORAGE_QUOTAS : Feature.TOKENS)
+                    .peerLevel();
         }
     }
 

@@ -58,7 +58,9 @@ public enum Feature {
     /** Rewrites and holds. */
     REWRITES(9, 0),
     /** NVMe subsystems whose NQN has a publication's number. */
-    NUMBERED_SUBSYSTEMS(9, 6);
+    NUMBERED_SUBSYSTEMS(9, 6),
+    /** Quotas on stored bytes and snapshots. */
+    STORAGE_QUOTAS(10, 0);
 
     private final int peerLevel;
     private final int serverLevel;

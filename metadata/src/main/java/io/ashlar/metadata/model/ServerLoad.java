@@ -19,6 +19,8 @@ import java.util.Optional;
  *     earlier version
  * @param stalled the copies that the leader has found to be stalled. The leader adds them to its
  *     own copy of the report, so they are never encoded
+ * @param sizes the space of all its mirrors. It is never sent: the leader adds it from the server's
+ *     size reports
  */
 @Internal
 public record ServerLoad(
@@ -28,7 +30,8 @@ public record ServerLoad(
         List<UnreadableRange> unreadable,
         SpaceDemand demand,
         Optional<MirrorCheck> check,
-        List<StalledCopy> stalled) {
+        List<StalledCopy> stalled,
+        Optional<KnownSizes> sizes) {
 
     /** The maximum number of mirrors in a report, which bounds the size of a heartbeat. */
     public static final int MAX_MIRRORS = 256;
@@ -67,42 +70,56 @@ public record ServerLoad(
             List<MirrorSize> mirrors,
             boolean copying,
             List<UnreadableRange> unreadable) {
-        this(devices, mirrors, copying, unreadable, SpaceDemand.NONE, Optional.empty(), List.of());
+        this(
+                devices,
+                mirrors,
+                copying,
+                unreadable,
+                SpaceDemand.NONE,
+                Optional.empty(),
+                List.of(),
+                Optional.empty());
     }
 
     /** Returns a copy with these latencies. */
     public ServerLoad withDevices(List<DeviceLatency> next) {
-        return new ServerLoad(next, mirrors, copying, unreadable, demand, check, stalled);
+        return new ServerLoad(next, mirrors, copying, unreadable, demand, check, stalled, sizes);
     }
 
     /** Returns a copy with these mirror sizes. */
     public ServerLoad withMirrors(List<MirrorSize> next) {
-        return new ServerLoad(devices, next, copying, unreadable, demand, check, stalled);
+        return new ServerLoad(devices, next, copying, unreadable, demand, check, stalled, sizes);
     }
 
     /** Returns a copy with this copy activity. */
     public ServerLoad withCopying(boolean next) {
-        return new ServerLoad(devices, mirrors, next, unreadable, demand, check, stalled);
+        return new ServerLoad(devices, mirrors, next, unreadable, demand, check, stalled, sizes);
     }
 
     /** Returns a copy with these unreadable ranges. */
     public ServerLoad withUnreadable(List<UnreadableRange> next) {
-        return new ServerLoad(devices, mirrors, copying, next, demand, check, stalled);
+        return new ServerLoad(devices, mirrors, copying, next, demand, check, stalled, sizes);
     }
 
     /** Returns a copy with this demand for space. */
     public ServerLoad withDemand(SpaceDemand next) {
-        return new ServerLoad(devices, mirrors, copying, unreadable, next, check, stalled);
+        return new ServerLoad(devices, mirrors, copying, unreadable, next, check, stalled, sizes);
     }
 
     /** Returns a copy with this check. */
     public ServerLoad withCheck(MirrorCheck next) {
         return new ServerLoad(
-                devices, mirrors, copying, unreadable, demand, Optional.of(next), stalled);
+                devices, mirrors, copying, unreadable, demand, Optional.of(next), stalled, sizes);
     }
 
     /** Returns a copy with these stalled copies. */
     public ServerLoad withStalled(List<StalledCopy> next) {
-        return new ServerLoad(devices, mirrors, copying, unreadable, demand, check, next);
+        return new ServerLoad(devices, mirrors, copying, unreadable, demand, check, next, sizes);
+    }
+
+    /** Returns a copy with these sizes. */
+    public ServerLoad withSizes(KnownSizes next) {
+        return new ServerLoad(
+                devices, mirrors, copying, unreadable, demand, check, stalled, Optional.of(next));
     }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.metadata.model;
 
 import io.ashlar.common.api.Internal;
+import java.util.Optional;
 
 /**
  * A row of the tokens table: a credential of the management API. It never changes.
@@ -10,6 +11,7 @@ import io.ashlar.common.api.Internal;
  * @param hash the SHA-256 of the secret, in lower-case hex
  * @param prefix the prefix of the names of the volumes that it may use; empty for all volumes
  * @param quota the limits on all volumes under the prefix, whoever created them
+ * @param storage the limits on what those volumes store, if there are any
  */
 @Internal
 public record TokenRow(
@@ -20,7 +22,30 @@ public record TokenRow(
         String prefix,
         Quota quota,
         long createdAtMillis,
-        long expiresAtMillis) {
+        long expiresAtMillis,
+        Optional<StorageQuota> storage) {
+
+    /** Creates a token without limits on what is stored. */
+    public TokenRow(
+            long id,
+            String name,
+            String hash,
+            Role role,
+            String prefix,
+            Quota quota,
+            long createdAtMillis,
+            long expiresAtMillis) {
+        this(
+                id,
+                name,
+                hash,
+                role,
+                prefix,
+                quota,
+                createdAtMillis,
+                expiresAtMillis,
+                Optional.empty());
+    }
 
     /** The maximum number of tokens, including expired ones. */
     public static final int MAX_TOKENS = 1000;
@@ -37,12 +62,31 @@ public record TokenRow(
 
     /** Whether the tables count the usage under its prefix. */
     public boolean metered() {
-        return !prefix.isEmpty() || !quota.equals(Quota.NONE);
+        return !prefix.isEmpty() || !quota.equals(Quota.NONE) || storage.isPresent();
     }
 
     /** Returns a copy with this id. */
     public TokenRow withId(long next) {
         return new TokenRow(
-                next, name, hash, role, prefix, quota, createdAtMillis, expiresAtMillis);
+                next, name, hash, role, prefix, quota, createdAtMillis, expiresAtMillis, storage);
+    }
+
+    /** Returns the limits on what is stored. */
+    public StorageQuota limits() {
+        return storage.orElse(StorageQuota.NONE);
+    }
+
+    /** Returns a copy with these limits on what is stored. */
+    public TokenRow withStorage(StorageQuota limits) {
+        return new TokenRow(
+                id,
+                name,
+                hash,
+                role,
+                prefix,
+                quota,
+                createdAtMillis,
+                expiresAtMillis,
+                Optional.of(limits).filter(_ -> !limits.equals(StorageQuota.NONE)));
     }
 }

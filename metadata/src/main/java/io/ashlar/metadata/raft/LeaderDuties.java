@@ -276,6 +276,11 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     }
 
     @Override
+    public Answer heard(Query.ReportSizes sizes) {
+        return reachability.heard(sizes);
+    }
+
+    @Override
     public void wanted(Answer.Handover handover) {
         // Do not take this object's lock here. It must be taken before the tables' lock, which the
         // caller may already hold.

@@ -266,7 +266,10 @@ public final class Schema {
                     "tokens",
                     KeyFormat.NUMBER,
                     message(TokenRow.class),
-                    _ -> StorageFormat.NVME_AND_API,
+                    row ->
+                            row.storage().isPresent()
+                                    ? StorageFormat.STORAGE_QUOTAS
+                                    : StorageFormat.NVME_AND_API,
                     TablesView::tokens);
 
     /** See {@link TablesView#prefixUsage()}. */

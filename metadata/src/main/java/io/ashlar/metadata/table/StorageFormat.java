@@ -23,7 +23,9 @@ public enum StorageFormat {
      */
     NVME_AND_API(4),
     /** Rewrites or holds, which earlier releases would not honour. */
-    REWRITES(5);
+    REWRITES(5),
+    /** Quotas on stored bytes and snapshots, which earlier releases would not enforce. */
+    STORAGE_QUOTAS(6);
 
     private final int number;
 

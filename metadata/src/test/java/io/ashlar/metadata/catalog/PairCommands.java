@@ -30,6 +30,7 @@ import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.UnlistedMirror;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
@@ -250,6 +251,9 @@ final class PairCommands {
                         0,
                         true),
                 ApiCluster.newToken("new", Role.VOLUMES, "", Quota.NONE),
+                new Command.CreateLimitedToken(
+                        ApiCluster.newToken("limited", Role.VOLUMES, "", Quota.NONE),
+                        new StorageQuota(0, 100, 0)),
                 new Command.RevokeToken("admin"),
                 new Command.UpdateOperation(
                         new OperationAttempt(ID, 1),

@@ -24,6 +24,7 @@ import io.ashlar.metadata.event.LeaseBasis;
 import io.ashlar.metadata.event.MemberEvent;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.BackupTask;
+import io.ashlar.metadata.model.ClassUsage;
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.Counters;
@@ -52,6 +53,7 @@ import io.ashlar.metadata.model.MaintenanceWindow;
 import io.ashlar.metadata.model.MirrorCheck;
 import io.ashlar.metadata.model.MirrorContent;
 import io.ashlar.metadata.model.MirrorMove;
+import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.MoveView;
 import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.NewsRange;
@@ -62,6 +64,7 @@ import io.ashlar.metadata.model.OperationAttempt;
 import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.OverrideRecord;
+import io.ashlar.metadata.model.PrefixUsage;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.PublishedSubsystem;
@@ -88,6 +91,7 @@ import io.ashlar.metadata.model.SnapshotHeir;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.SparedIds;
+import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.StoredOperation;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.Tally;
@@ -101,6 +105,7 @@ import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeState;
+import io.ashlar.metadata.model.VolumeUsage;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
@@ -292,6 +297,24 @@ public final class Samples {
     private static final Quota QUOTA = new Quota(1L << 40, 20);
     private static final TokenRow TOKEN =
             new TokenRow(320, "ci", "ab", Role.VOLUMES, "ci-", QUOTA, AT, AT + 1000);
+    private static final StorageQuota STORAGE = new StorageQuota(1L << 42, 100, 1L << 41);
+    private static final VolumeUsage VOLUME_USAGE =
+            new VolumeUsage(
+                    VOLUME,
+                    "db~3",
+                    true,
+                    1 << 20,
+                    3,
+                    "base@v1",
+                    2,
+                    Optional.of(new VolumeUsage.Bytes(4, 18, 6, 0)),
+                    List.of(
+                            new VolumeUsage.Snapshot(
+                                    SNAPSHOT,
+                                    "s",
+                                    true,
+                                    Optional.of(new VolumeUsage.SnapshotBytes(0, 0))),
+                            new VolumeUsage.Snapshot(SNAPSHOT, "t", false, Optional.empty())));
     private static final RequestKey KEY = new RequestKey(UUID_1, -5);
     private static final OperationAttempt ATTEMPT = new OperationAttempt(UUID_1, 2);
     private static final OperationRow OPERATION =
@@ -463,7 +486,8 @@ public final class Samples {
                 new Event.HoldReleased(UUID_1),
                 new Event.VolumePublished(
                         VOLUME,
-                        NumberedSubsystems.with(new Publications(2, List.of()), "nqn.host", true)));
+                        NumberedSubsystems.with(new Publications(2, List.of()), "nqn.host", true)),
+                new Event.TokenCreated(TOKEN.withStorage(STORAGE)));
     }
 
     static List<Command> commands() {
@@ -586,7 +610,11 @@ public final class Samples {
                 new Command.RelistMirror(HOLDER, UNLISTED),
                 new Command.OverrideWithZeros(
                         new Command.OverrideInSync(
-                                UNLISTED.extent(), 4, UNLISTED.mirror(), "ann", "image", 5)));
+                                UNLISTED.extent(), 4, UNLISTED.mirror(), "ann", "image", 5)),
+                new Command.CreateLimitedToken(
+                        new Command.CreateToken(
+                                "ci", "ab", Role.VOLUMES, "ci-", QUOTA, Duration.ofDays(90)),
+                        STORAGE));
     }
 
     private static final ServerReport REPORT =
@@ -696,7 +724,22 @@ public final class Samples {
                         new Query.Heartbeat(
                                 SERVER,
                                 7,
-                                ServerReport.NONE.withLoad(ServerLoad.NONE.withCheck(CHECK)))));
+                                ServerReport.NONE.withLoad(ServerLoad.NONE.withCheck(CHECK)))),
+                new Ask.Of(
+                        new Query.ReportSizes(
+                                SERVER,
+                                -7,
+                                2,
+                                List.of(
+                                        MirrorSpace.unknown(MIRROR),
+                                        new MirrorSpace(
+                                                MIRROR,
+                                                true,
+                                                List.of(SNAPSHOT),
+                                                List.of(new MirrorSpace.Span(0, 1, 4096)))),
+                                List.of(DEVICE))),
+                new Ask.Of(new Query.ShowUsage("ci-", "ssd", "4096.3", 20)),
+                new Ask.Of(new Query.ShowVolumeUsage(List.of(VOLUME))));
     }
 
     static List<Reply> replies() {
@@ -1036,7 +1079,28 @@ public final class Samples {
                                                         new NvmePort(
                                                                 new HostPort("10.0.0.1", 4420),
                                                                 7)))))),
-                new Reply.Answered(new Answer.Mirrors(List.of(UNLISTED.mirror()))));
+                new Reply.Answered(new Answer.Mirrors(List.of(UNLISTED.mirror()))),
+                new Reply.Answered(
+                        new Answer.SpaceUsage(
+                                List.of(
+                                        new ClassUsage(
+                                                "ssd",
+                                                3,
+                                                1,
+                                                90,
+                                                Optional.of(new ClassUsage.Bytes(10, 20)))),
+                                List.of(
+                                        new PrefixUsage(
+                                                "ci-",
+                                                2,
+                                                0,
+                                                5,
+                                                60,
+                                                100,
+                                                Optional.of(new PrefixUsage.Bytes(10, 66, 2)))),
+                                List.of(VOLUME_USAGE),
+                                "18.3")),
+                new Reply.Answered(new Answer.VolumeUsages(List.of(VOLUME_USAGE))));
     }
 
     /** Puts one row into every table. */

@@ -31,6 +31,7 @@ import io.ashlar.dataplane.store.log.state.DiskLatency;
 import io.ashlar.dataplane.store.log.state.MirrorSizes;
 import io.ashlar.dataplane.store.log.state.MirrorState;
 import io.ashlar.dataplane.store.log.state.Segments;
+import io.ashlar.dataplane.store.log.state.SpaceCensus;
 import io.ashlar.dataplane.store.log.task.IncrementalJobs;
 import io.ashlar.dataplane.store.log.task.IoTask;
 import io.ashlar.dataplane.store.log.task.IoTaskRunner;
@@ -43,6 +44,7 @@ import io.ashlar.dataplane.store.log.write.PendingRecord;
 import io.ashlar.dataplane.store.log.write.SpaceAdmission;
 import io.ashlar.dataplane.store.log.write.SpacePolicy;
 import io.ashlar.dataplane.store.log.write.SpaceReservation;
+import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.ServerLoad;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -165,6 +167,16 @@ final class DeviceCore {
     /** Returns the live bytes of each mirror. */
     Map<MirrorId, Long> mirrorSizes() {
         return MirrorSizes.of(device);
+    }
+
+    /** See {@link LogStore#countSpace}. */
+    Optional<List<MirrorSpace>> countSpace() {
+        try {
+            return failure.isPresent() ? Optional.empty() : Optional.of(SpaceCensus.step(device));
+        } catch (UncheckedIOException e) {
+            fail(e);
+            return Optional.empty();
+        }
     }
 
     /** See {@link LogStore#onDamagedSnapshotRead}. Thread-safe. */

@@ -13,10 +13,12 @@ import io.ashlar.dataplane.store.log.task.Inbox;
 import io.ashlar.dataplane.store.log.task.IoTask;
 import io.ashlar.dataplane.store.log.task.IoTaskRunner;
 import io.ashlar.metadata.model.MirrorReservation;
+import io.ashlar.metadata.model.MirrorSpace;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -172,6 +174,14 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
         synchronized (gate) {
             if (accepting) {
                 tasks.add(() -> reply.accept(core.mirrorSizes()));
+            }
+        }
+    }
+
+    void countSpace(Consumer<Optional<List<MirrorSpace>>> reply) {
+        synchronized (gate) {
+            if (accepting) {
+                tasks.add(() -> reply.accept(core.countSpace()));
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.store.log;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
@@ -14,6 +15,7 @@ import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.dataplane.store.file.DeviceFiles;
 import io.ashlar.dataplane.store.file.DirectoryFiles;
 import io.ashlar.metadata.model.MirrorReservation;
+import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.SpaceDemand;
 import java.io.IOException;
@@ -128,6 +130,16 @@ public final class LogStore implements DeviceStore {
      */
     public void mirrorSizes(Consumer<Map<MirrorId, Long>> reply) {
         thread.mirrorSizes(reply);
+    }
+
+    /**
+     * Reports the space of the mirrors that are not empty, on the device thread; nothing if the
+     * device has failed. Each call advances the counting of those that are not counted yet. There
+     * is no reply if the device is closed.
+     */
+    @Internal
+    public void countSpace(Consumer<Optional<List<MirrorSpace>>> reply) {
+        thread.countSpace(reply);
     }
 
     /** Returns the latency of the disk's reads and syncs since the previous call. Thread-safe. */

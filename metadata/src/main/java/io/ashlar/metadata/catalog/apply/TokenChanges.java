@@ -6,6 +6,7 @@ import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
 import io.ashlar.metadata.catalog.rules.OperationRule;
 import io.ashlar.metadata.catalog.rules.QuotaRule;
 import io.ashlar.metadata.catalog.rules.RequestResults;
+import io.ashlar.metadata.catalog.rules.StorageQuotaRule;
 import io.ashlar.metadata.catalog.rules.TokenRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Counters;
@@ -88,7 +89,8 @@ final class TokenChanges {
                         .map(attempt -> OperationRule.mayWork(tables, attempt, e.atMillis()))
                         .orElse(true)
                 && e.volumes().stream().allMatch(volume -> TokenRule.covers(tables, token, volume))
-                && QuotaRule.excess(tables, token, e.change()).isEmpty();
+                && QuotaRule.excess(tables, token, e.change()).isEmpty()
+                && !StorageQuotaRule.exceededWhenApplied(tables, token, e.change());
     }
 
     static ApplyResult recorded(Tables tables, Event.RequestRecorded e) {

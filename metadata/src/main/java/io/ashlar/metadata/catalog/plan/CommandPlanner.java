@@ -9,6 +9,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 
@@ -115,7 +116,9 @@ public final class CommandPlanner {
             case Command.DrainDevice c -> MovePlans.drain(tables, leader, c);
             case Command.RenameVolume c -> NamingPlans.rename(tables, leader, c);
             case Command.SetLabels c -> NamingPlans.label(tables, c);
-            case Command.CreateToken c -> TokenPlans.create(tables, leader, c);
+            case Command.CreateToken c -> TokenPlans.create(tables, leader, c, StorageQuota.NONE);
+            case Command.CreateLimitedToken c ->
+                    TokenPlans.create(tables, leader, c.token(), c.storage());
             case Command.RevokeToken c -> TokenPlans.revoke(tables, c);
             case Command.OnBehalf c ->
                     DelegationPlans.plan(

@@ -11,6 +11,7 @@ import io.ashlar.metadata.catalog.rules.OperationRule;
 import io.ashlar.metadata.catalog.rules.QuotaRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.RequestResults;
+import io.ashlar.metadata.catalog.rules.StorageQuotaRule;
 import io.ashlar.metadata.catalog.rules.TokenRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.OperationAttempt;
@@ -38,14 +39,16 @@ final class DelegationPlans {
     private final TablesView tables;
     private final TokenRow token;
     private final Command.OnBehalf request;
+    private final LeaderView leader;
     private final long nowMillis;
 
     private DelegationPlans(
-            TablesView tables, TokenRow token, Command.OnBehalf request, long nowMillis) {
+            TablesView tables, TokenRow token, Command.OnBehalf request, LeaderView leader) {
         this.tables = tables;
         this.token = token;
         this.request = request;
-        this.nowMillis = nowMillis;
+        this.leader = leader;
+        this.nowMillis = leader.clockMillis();
     }
 
     /** Plans a command. {@code planner} plans the inner command as if it had no token. */
@@ -61,7 +64,7 @@ final class DelegationPlans {
                         .orElseThrow(() ->
                                 new Refusal(
                                         ErrorCode.DENIED, "the token was revoked or has expired"));
-        return new DelegationPlans(tables, token, c, leader.clockMillis()).plan(planner);
+        return new DelegationPlans(tables, token, c, leader).plan(planner);
     }
 
     private Decision plan(Function<Command, Decision> planner) {
@@ -90,6 +93,7 @@ final class DelegationPlans {
                 if (excess.isPresent()) {
                     throw new Refusal(ErrorCode.OVER_QUOTA, excess.get());
                 }
+                StorageQuotaRule.check(tables, leader, token, change);
                 yield wrap(scope, scope.text(), change);
             }
             case Answered(Answer answer) -> {

@@ -8,6 +8,7 @@ import io.ashlar.metadata.catalog.plan.Decision.Answered;
 import io.ashlar.metadata.catalog.plan.Decision.Proposed;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.StorageQuotaRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Feature;
@@ -31,6 +32,9 @@ final class SchedulePlans {
 
     private static final long DAY = Duration.ofDays(1).toSeconds();
     private static final long MAX_PERIOD_SECONDS = 366 * DAY;
+
+    /** How long a run waits for the sizes that a quota needs, before it is recorded as failed. */
+    private static final Duration SIZES_TIMEOUT = Duration.ofSeconds(30);
 
     private SchedulePlans() {}
 
@@ -167,11 +171,20 @@ final class SchedulePlans {
                     SnapshotPlans.rows(tables, leader, wanted, c.now(), true).stream()
                             .map(row -> row.of(schedule.id()))
                             .toList();
-            return Decision.unlessConflict(
-                    tables,
-                    leader,
+            Event fired =
                     new Event.ScheduleFired(
-                            schedule.id(), c.moment(), tables.cluster().next(), rows));
+                            schedule.id(), c.moment(), tables.cluster().next(), rows);
+            try {
+                StorageQuotaRule.checkSchedule(tables, leader, schedule, fired);
+            } catch (Refusal refusal) {
+                if (c.now() - c.moment() < SIZES_TIMEOUT.toMillis()) {
+                    throw refusal;
+                }
+                return new Proposed(
+                        new Event.ScheduleFailed(
+                                schedule.id(), c.moment(), refusal.answer().message()));
+            }
+            return Decision.unlessConflict(tables, leader, fired);
         } catch (Refusal refusal) {
             Answer.Rejected why = refusal.answer();
             if (why.code() == ErrorCode.UNAVAILABLE) {

@@ -6,10 +6,12 @@ import io.ashlar.metadata.catalog.plan.Decision.Answered;
 import io.ashlar.metadata.catalog.plan.Decision.Proposed;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.StorageQuotaRule;
 import io.ashlar.metadata.catalog.rules.TokenRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
+import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
@@ -24,8 +26,9 @@ final class TokenPlans {
 
     private TokenPlans() {}
 
-    static Decision create(TablesView tables, LeaderView leader, Command.CreateToken c) {
-        check(c);
+    static Decision create(
+            TablesView tables, LeaderView leader, Command.CreateToken c, StorageQuota storage) {
+        check(c, storage);
         long now = leader.clockMillis();
         List<TokenRow> all = tables.tokens().rows();
         for (TokenRow row : all) {
@@ -47,9 +50,8 @@ final class TokenPlans {
                     "a cluster has at most %d tokens, including expired ones: revoke one first"
                             .formatted(TokenRow.MAX_TOKENS));
         }
-        return new Proposed(
-                new Event.TokenCreated(
-                        new TokenRow(
+        TokenRow token =
+                new TokenRow(
                                 0,
                                 c.name(),
                                 c.hash(),
@@ -57,10 +59,13 @@ final class TokenPlans {
                                 c.prefix(),
                                 c.quota(),
                                 now,
-                                now + c.lifetime().toMillis())));
+                                now + c.lifetime().toMillis())
+                        .withStorage(storage);
+        StorageQuotaRule.checkNew(tables, leader, token);
+        return new Proposed(new Event.TokenCreated(token));
     }
 
-    private static void check(Command.CreateToken c) {
+    private static void check(Command.CreateToken c, StorageQuota storage) {
         VolumePlans.checkName("token", c.name());
         if (!HASH.matcher(c.hash()).matches()) {
             throw invalid("a token's hash must be 64 lower-case hexadecimal digits");
@@ -68,10 +73,17 @@ final class TokenPlans {
         if (!c.prefix().isEmpty()) {
             VolumePlans.checkName("the prefix of a volume", c.prefix());
         }
-        if (c.quota().bytes() < 0 || c.quota().volumes() < 0) {
+        if (c.quota().bytes() < 0
+                || c.quota().volumes() < 0
+                || storage.storedBytes() < 0
+                || storage.snapshots() < 0
+                || storage.snapshotBytes() < 0) {
             throw invalid("a quota cannot be negative");
         }
-        if (c.role() == Role.ADMIN && !(c.prefix().isEmpty() && c.quota().equals(Quota.NONE))) {
+        if (c.role() == Role.ADMIN
+                && !(c.prefix().isEmpty()
+                        && c.quota().equals(Quota.NONE)
+                        && storage.equals(StorageQuota.NONE))) {
             throw invalid("an admin token cannot have a prefix or a quota: use the role volumes");
         }
         if (c.lifetime().compareTo(MAX_LIFETIME) > 0 || !c.lifetime().isPositive()) {

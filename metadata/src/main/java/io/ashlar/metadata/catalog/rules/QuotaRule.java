@@ -38,9 +38,13 @@ public final class QuotaRule {
 
     /** Starts counting under a prefix, which reads its volumes once. */
     public static void meter(Tables tables, String prefix) {
-        if (tables.prefixUsage().get(prefix).isPresent()) {
-            return;
+        if (tables.prefixUsage().get(prefix).isEmpty()) {
+            tables.prefixUsage().put(prefix, count(tables, prefix));
         }
+    }
+
+    /** Reads the volumes under a prefix. */
+    static Quota count(TablesView tables, String prefix) {
         Quota used = Quota.NONE;
         for (Map.Entry<String, VolumeId> name :
                 tables.names().page(prefix, prefix + Character.MAX_VALUE, Integer.MAX_VALUE)) {
@@ -50,7 +54,7 @@ public final class QuotaRule {
                                     tables.volumes().get(name.getValue()).orElseThrow().sizeBytes(),
                                     1));
         }
-        tables.prefixUsage().put(prefix, used);
+        return used;
     }
 
     /** Returns why a change would exceed a token's quota, or empty if it would not. */

@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog.rules;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.table.TablesView;
@@ -11,19 +12,22 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Estimates the space of mirrors from the servers' reports, which list only some of them. Not
+ * Finds the space of mirrors for background work. A heartbeat has the most recent sizes, but only
+ * of some mirrors. The others come from the size reports, or are estimated until those arrive. Not
  * thread-safe.
  */
 final class ReportedSizes {
 
     private final TablesView tables;
     private final Map<ServerId, ServerReport> reports;
+    private final ExtentSizes counted;
     private final Map<MirrorId, Long> listed = new HashMap<>();
     private final Map<ServerId, Long> meanUnlisted = new HashMap<>();
 
     ReportedSizes(TablesView tables, Map<ServerId, ServerReport> reports) {
         this.tables = tables;
         this.reports = reports;
+        this.counted = new ExtentSizes(tables, reports);
         for (ServerReport report : reports.values()) {
             report.load()
                     .mirrors()
@@ -44,6 +48,7 @@ final class ReportedSizes {
         return row.inSync().stream()
                 .flatMap(mirror -> Optional.ofNullable(listed.get(mirror)).stream())
                 .max(Long::compare)
+                .or(() -> counted.of(row).map(MirrorSpace::bytes))
                 .orElseGet(() -> estimate(row));
     }
 

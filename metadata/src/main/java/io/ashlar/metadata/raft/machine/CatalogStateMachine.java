@@ -351,6 +351,7 @@ public final class CatalogStateMachine extends BaseStateMachine {
         return switch (ask) {
             case Ask.Locate() -> new Reply.Answered(new Answer.Done());
             case Ask.Abilities() -> new Reply.Answered(new Answer.Abilities(Event.LEVEL));
+            case Ask.Of(Query.ReportSizes sizes) -> new Reply.Answered(leadership.heard(sizes));
             case Ask.Of(Query query) -> {
                 if (query instanceof Query.Heartbeat h) {
                     leadership.heard(h);

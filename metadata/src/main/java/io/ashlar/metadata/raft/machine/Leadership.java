@@ -30,6 +30,9 @@ public interface Leadership {
     /** Records a storage server's heartbeat. */
     void heard(Query.Heartbeat heartbeat);
 
+    /** Records the sizes that a storage server reports, and returns the answer for it. */
+    Answer heard(Query.ReportSizes sizes);
+
     /** Records a backup runner's heartbeat. */
     void heard(Query.RunnerHeartbeat heartbeat);
 

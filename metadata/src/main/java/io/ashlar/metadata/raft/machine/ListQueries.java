@@ -55,6 +55,8 @@ final class ListQueries implements AutoCloseable {
                 || query instanceof Query.ListSubsystems
                 || query instanceof Query.ListPublished
                 || query instanceof Query.ShowBalance
+                || query instanceof Query.ShowUsage
+                || query instanceof Query.ShowVolumeUsage
                 || query instanceof Query.ListMirrors
                 || query instanceof Query.ReadNews
                 || (query instanceof Query.ListServers servers && servers.details())

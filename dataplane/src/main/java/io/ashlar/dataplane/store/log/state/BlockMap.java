@@ -66,6 +66,9 @@ public final class BlockMap {
     /** The live blocks in the {@link #counted} pages. */
     private long countedBlocks;
 
+    /** The counts that follow the changes of this mirror's maps. */
+    private VersionCounts counts = new VersionCounts();
+
     /**
      * Creates a map in which every block is a hole.
      *
@@ -224,13 +227,57 @@ public final class BlockMap {
         return Math.max(0, used() - counted.cardinality());
     }
 
-    private MapPage keep(MapPage page) {
+    /** Makes this map update the counts of its mirror. */
+    void countIn(VersionCounts mirror) {
+        counts = mirror;
+    }
+
+    /**
+     * Returns a page without adding it to the cache; empty if it has no entries or cannot be read.
+     * The caller must {@link #giveBack} the page before the map is used again.
+     */
+    Optional<MapPage> borrow(int number) {
+        MapPage loaded = pages.get(number);
+        StoredPage stored = loaded == null ? index.get(number) : null;
+        if (stored == null) {
+            return Optional.ofNullable(loaded);
+        }
+        MapPage page = cache.createUncached(this, number);
+        if (!readable(stored, page)) {
+            cache.release(page);
+            return Optional.empty();
+        }
+        countOnce(page);
+        return Optional.of(page);
+    }
+
+    /** The error is left to the first request or scrub that needs the page. */
+    private boolean readable(StoredPage stored, MapPage page) {
+        try {
+            return stored.read(log, page);
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /** Frees a page from {@link #borrow}, unless it is in the cache. */
+    void giveBack(MapPage page) {
+        if (pages.get(page.number()) != page) {
+            cache.release(page);
+        }
+    }
+
+    private void countOnce(MapPage page) {
         if (!counted.get(page.number())) {
             counted.set(page.number());
             for (int i = 0; i < Blocks.PER_PAGE; i++) {
                 countedBlocks += page.at(i) == 0 ? 0 : 1;
             }
         }
+    }
+
+    private MapPage keep(MapPage page) {
+        countOnce(page);
         stamp.beginWrite();
         pages.put(page);
         stamp.endWrite();
@@ -255,6 +302,7 @@ public final class BlockMap {
             long seq = highestSeq.applyAsLong((long) number * Blocks.PER_PAGE + i);
             page.put(i, BlockEntry.LOST, seq, 0, MapPage.UNSURE);
         }
+        counts.reset();
         cache.change(page);
         page.storeWhole();
         return page;
@@ -269,6 +317,9 @@ public final class BlockMap {
         }
         int index = indexOf(block);
         cache.change(page);
+        if (layer == 0) {
+            counts.replacing(page, index, seq, at);
+        }
         countedBlocks += Long.signum(at) - Long.signum(page.at(index));
         segments.count(page.at(index), -1);
         stamp.beginWrite();

@@ -44,9 +44,16 @@ public final class MapPageCache implements AutoCloseable {
 
     /** Allocates a page in which every block is a hole. */
     MapPage create(BlockMap map, int number) {
-        MapPage page = new MapPage(map, number, slab.take());
+        MapPage page = createUncached(map, number);
         loaded.add(page);
         return page;
+    }
+
+    /**
+     * Allocates such a page for brief use. It evicts no other page, and the caller must release it.
+     */
+    MapPage createUncached(BlockMap map, int number) {
+        return new MapPage(map, number, slab.take());
     }
 
     /** Frees the memory for reuse. */

@@ -60,6 +60,7 @@ public final class SnapshotVersions {
     private final BlockMap head;
     private final List<BlockMap> maps = new ArrayList<>();
     private final List<BlockMap> layers = new ArrayList<>();
+    private final VersionCounts counts = new VersionCounts();
     private List<Cut> cuts = List.of();
 
     /** The seqs of the snapshot points, sorted. */
@@ -84,6 +85,11 @@ public final class SnapshotVersions {
         this.device = device;
         this.head = head;
         maps.add(head);
+        head.countIn(counts);
+    }
+
+    VersionCounts counts() {
+        return counts;
     }
 
     // ---- snapshots ----
@@ -116,6 +122,7 @@ public final class SnapshotVersions {
 
     private void cuts(List<Cut> now) {
         cuts = now.stream().sorted(BY_POSITION).toList();
+        counts.snapshots(cuts);
         snapshotSeqs = cuts.stream().mapToLong(cut -> cut.at().seq()).sorted().toArray();
         newest = snapshotSeqs.length == 0 ? 0 : snapshotSeqs[snapshotSeqs.length - 1];
     }
@@ -153,6 +160,7 @@ public final class SnapshotVersions {
         int index = BlockMap.indexOf(block);
         long seq = page.seq(index);
         if ((seq > 0 && seq <= upTo) || page.unsure(index)) {
+            counts.kept(page, index);
             BlockMap layer = layerFor(block);
             int before = layer.used();
             layer.put(block, page.kind(index), seq, page.at(index), page.checksum(index));
@@ -168,6 +176,7 @@ public final class SnapshotVersions {
         boolean unsure = entry.kind() == BlockEntry.LOST && entry.checksum() == MapPage.UNSURE;
         if (unsure || isNeeded(entry.seq(), until)) {
             layerFor(block).put(block, entry.kind(), entry.seq(), at, entry.checksum());
+            counts.reset();
         }
     }
 
@@ -228,6 +237,7 @@ public final class SnapshotVersions {
         long blocks = (long) head.pages() * Blocks.PER_PAGE;
         BlockMap layer =
                 new BlockMap(head.owner(), layers.size() + 1, blocks, device, this::before);
+        layer.countIn(counts);
         layers.add(layer);
         maps.add(layer);
         return layer;
@@ -244,6 +254,7 @@ public final class SnapshotVersions {
         for (BlockMap layer : layers) {
             if (layer.pageOf(block).hasEntry(index)) {
                 layer.put(block, BlockEntry.HOLE, 0, 0, 0);
+                counts.reset();
             }
         }
     }
@@ -390,6 +401,9 @@ public final class SnapshotVersions {
                     && page.seq(index) == seq
                     && (kind == BlockEntry.LOST || page.checksum(index) == checksum)) {
                 map.put(block, kind, seq, at, checksum);
+                if (kind == BlockEntry.LOST) {
+                    counts.reset();
+                }
                 return;
             }
         }
@@ -454,6 +468,7 @@ public final class SnapshotVersions {
     }
 
     void restore(MapRoot.SnapshotsImage image) {
+        counts.reset();
         cuts(image.cuts());
         if (image.needsPrune()) {
             schedulePrune(EVERY_PAGE); // the root does not say which snapshots were deleted

@@ -1,0 +1,196 @@
+package io.ashlar.dataplane.server.control;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.MirrorSpace;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Tells the leader the space of the server's mirrors. A report has only the mirrors that have
+ * changed, so idle volumes cost nothing. A new leader refuses the next report, and then gets all
+ * sizes again. One thread calls it.
+ */
+public final class SizeReports {
+
+    /** The delay between two polls of the devices. */
+    public static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    /** The delay while a device is counting, because each poll advances the count. */
+    private static final Duration COUNTING_INTERVAL = Duration.ofMillis(200);
+
+    /** The delay after a leader of an earlier version has refused a report. */
+    private static final Duration OLD_LEADER_INTERVAL = Duration.ofSeconds(10);
+
+    /** How long a poll waits for the devices. A slower one keeps its previous sizes. */
+    private static final Duration DEVICE_TIMEOUT = Duration.ofMillis(500);
+
+    /** Without changes, an empty report is sent after this time, to find a new leader. */
+    private static final Duration IDLE_INTERVAL = Duration.ofSeconds(3);
+
+    /**
+     * A report ends when it has this many mirrors, snapshots and spans. Each full one lengthens the
+     * next delay.
+     */
+    static final int MAX_ENTRIES = 8192;
+
+    /** A device, as {@code LogStore.countSpace} presents it. */
+    public interface Source {
+        void countSpace(Consumer<Optional<List<MirrorSpace>>> reply);
+    }
+
+    private final Holder self;
+    private final MetadataClient client;
+    private final Map<DeviceId, Source> devices = new ConcurrentHashMap<>();
+    private final Map<DeviceId, CompletableFuture<Optional<List<MirrorSpace>>>> asked =
+            new HashMap<>();
+    private final Map<DeviceId, List<MirrorSpace>> latest = new LinkedHashMap<>();
+
+    /** What the leader has once {@link #unsent} is empty. */
+    private Map<MirrorId, MirrorSpace> reported = Map.of();
+
+    private List<DeviceId> listed = List.of();
+    private final Deque<Query.ReportSizes> unsent = new ArrayDeque<>();
+    private long number;
+    private long queuedAt;
+    private Duration pause = INTERVAL;
+
+    public SizeReports(Holder self, MetadataClient client) {
+        this.self = self;
+        this.client = client;
+    }
+
+    /** Adds a device. Thread-safe. */
+    public void add(DeviceId device, Source source) {
+        devices.put(device, source);
+    }
+
+    /** Returns the delay until the next {@link #poll}. */
+    public Duration pause() {
+        return pause;
+    }
+
+    /**
+     * Polls the devices, and reports the changes.
+     *
+     * @param now a monotonic time in nanoseconds
+     */
+    public void poll(long now) {
+        pollDevices();
+        // After a failure, the same reports are sent again, because the leader may have the first.
+        if (unsent.isEmpty()) {
+            queueChanges(now);
+        }
+        boolean counting =
+                latest.values().stream().flatMap(List::stream).anyMatch(space -> !space.counted());
+        pause =
+                (counting ? COUNTING_INTERVAL : INTERVAL)
+                        .plus(INTERVAL.multipliedBy(Math.max(0, unsent.size() - 1)));
+        if (!send()) {
+            queueChanges(now);
+            boolean _ = send();
+        }
+    }
+
+    private void pollDevices() {
+        devices.forEach((device, source) ->
+                asked.computeIfAbsent(
+                        device,
+                        _ -> {
+                            CompletableFuture<Optional<List<MirrorSpace>>> answer =
+                                    new CompletableFuture<>();
+                            source.countSpace(answer::complete);
+                            return answer;
+                        }));
+        CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
+                .completeOnTimeout(null, DEVICE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+        for (DeviceId device : List.copyOf(asked.keySet())) {
+            Optional.ofNullable(asked.get(device))
+                    .filter(CompletableFuture::isDone)
+                    .ifPresent(answer -> {
+                        asked.remove(device);
+                        answer.join()
+                                .ifPresentOrElse(
+                                        spaces -> latest.put(device, spaces),
+                                        () -> latest.remove(device));
+                    });
+        }
+    }
+
+    private void queueChanges(long now) {
+        Map<MirrorId, MirrorSpace> all = new LinkedHashMap<>();
+        latest.values().forEach(spaces -> spaces.forEach(space -> all.put(space.mirror(), space)));
+        List<MirrorSpace> changed = new ArrayList<>();
+        all.values().stream()
+                .filter(space -> !space.equals(reported.get(space.mirror())))
+                .forEach(changed::add);
+        reported.keySet().stream()
+                .filter(mirror -> !all.containsKey(mirror))
+                .map(MirrorSpace::empty)
+                .forEach(changed::add);
+        List<DeviceId> next = List.copyOf(latest.keySet());
+        if (number > 0
+                && changed.isEmpty()
+                && next.equals(listed)
+                && now - queuedAt < IDLE_INTERVAL.toNanos()) {
+            return;
+        }
+        List<DeviceId> meanwhile = listed.stream().filter(next::contains).toList();
+        List<MirrorSpace> batch = new ArrayList<>();
+        int entries = 0;
+        for (MirrorSpace space : changed) {
+            if (entries >= MAX_ENTRIES) {
+                queue(batch, meanwhile);
+                batch.clear();
+                entries = 0;
+            }
+            batch.add(space);
+            entries += 1 + space.snapshots().size() + space.spans().size();
+        }
+        queue(batch, next);
+        reported = all;
+        listed = next;
+        queuedAt = now;
+    }
+
+    private void queue(List<MirrorSpace> changed, List<DeviceId> complete) {
+        unsent.add(new Query.ReportSizes(self.server(), self.nonce(), number++, changed, complete));
+    }
+
+    /** Sends the queued reports. Returns false if the leader needs all sizes again. */
+    private boolean send() {
+        for (; !unsent.isEmpty(); unsent.remove()) {
+            if (client.ask(unsent.element())
+                    instanceof Answer.Rejected(ErrorCode code, String message)) {
+                if (code != ErrorCode.CONFLICT && code != ErrorCode.WRONG_VERSION) {
+                    throw new StorageException(code, message);
+                }
+                unsent.clear();
+                reported = Map.of();
+                listed = List.of();
+                number = 0;
+                pause = code == ErrorCode.WRONG_VERSION ? OLD_LEADER_INTERVAL : pause;
+                return code == ErrorCode.WRONG_VERSION;
+            }
+        }
+        return true;
+    }
+}

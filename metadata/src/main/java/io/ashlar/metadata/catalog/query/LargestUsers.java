@@ -1,0 +1,182 @@
+package io.ashlar.metadata.catalog.query;
+
+import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.catalog.rules.Dependents;
+import io.ashlar.metadata.catalog.rules.JobRule;
+import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.ProjectedDeletion;
+import io.ashlar.metadata.catalog.rules.SpaceAccounts;
+import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.catalog.rules.VolumeNames;
+import io.ashlar.metadata.catalog.rules.VolumeSpace;
+import io.ashlar.metadata.model.DeviceMirror;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the volumes, snapshots and deleted parents whose deletion frees the most space on one
+ * device.
+ */
+public final class LargestUsers {
+
+    /** The number of users that a message names. */
+    private static final int NAMED = 3;
+
+    /**
+     * How many volumes are examined for each user that is wanted, because clones may keep the
+     * largest.
+     */
+    private static final int CANDIDATES = 4;
+
+    /** What a user is. */
+    public enum Kind {
+        VOLUME,
+        SNAPSHOT,
+        DELETED_PARENT
+    }
+
+    /**
+     * One user of a device. The bytes are those on this device.
+     *
+     * @param usedBytes for a snapshot, its content, which it may share
+     * @param commands what frees {@code freesBytes}. A deleted parent goes only with its clones, so
+     *     its commands delete those
+     */
+    public record User(
+            String name, Kind kind, long usedBytes, long freesBytes, List<String> commands) {}
+
+    private final TablesView tables;
+    private final SpaceAccounts accounts;
+
+    private LargestUsers(TablesView tables, SpaceAccounts accounts) {
+        this.tables = tables;
+        this.accounts = accounts;
+    }
+
+    /**
+     * Returns at most {@code limit} users, the one that frees the most first. It is empty until the
+     * device's server has reported its sizes.
+     */
+    public static List<User> of(TablesView tables, LeaderView leader, DeviceId device, int limit) {
+        LargestUsers users =
+                new LargestUsers(
+                        tables, SpaceAccounts.on(tables, leader.reports(), List.of(device)));
+        return bytesByVolume(tables, leader, device).entrySet().stream()
+                .sorted(Map.Entry.<VolumeId, Long>comparingByValue().reversed())
+                .limit((long) CANDIDATES * limit)
+                .flatMap(entry -> users.of(users.accounts.volume(entry.getKey())).stream())
+                .filter(user -> user.freesBytes > 0)
+                // If a snapshot frees as much as its volume, it is the smaller loss.
+                .sorted(
+                        Comparator.comparingLong(User::freesBytes)
+                                .reversed()
+                                .thenComparing(user -> user.kind != Kind.SNAPSHOT)
+                                .thenComparing(User::name))
+                .limit(limit)
+                .toList();
+    }
+
+    /**
+     * Returns a clause for a message, which names the largest users and the commands that delete
+     * them.
+     */
+    public static String describe(TablesView tables, LeaderView leader, DeviceId device) {
+        List<User> users = of(tables, leader, device, NAMED);
+        return users.isEmpty()
+                ? "its largest users are not known yet, and 'ashlar df' will list them"
+                : "its largest users are "
+                        + users.stream()
+                                .map(LargestUsers::describe)
+                                .collect(Collectors.joining(", "));
+    }
+
+    private static String describe(User user) {
+        return "%s %s (%s frees %s)"
+                .formatted(
+                        switch (user.kind) {
+                            case VOLUME -> "volume";
+                            case SNAPSHOT -> "snapshot";
+                            case DELETED_PARENT -> "deleted volume";
+                        },
+                        user.name,
+                        Dependents.quoted(user.commands),
+                        new ByteSize(user.freesBytes));
+    }
+
+    private static Map<VolumeId, Long> bytesByVolume(
+            TablesView tables, LeaderView leader, DeviceId device) {
+        Map<VolumeId, Long> bytes = new TreeMap<>();
+        tables.devices()
+                .get(device)
+                .map(row -> leader.reports().get(row.server()))
+                .flatMap(report -> report.load().sizes())
+                .ifPresent(sizes ->
+                        tables.placed()
+                                .scan(
+                                        DeviceMirror.first(device),
+                                        DeviceMirror.last(device),
+                                        (key, at) ->
+                                                sizes.find(key.mirror())
+                                                        .ifPresent(space ->
+                                                                bytes.merge(
+                                                                        at.volume(),
+                                                                        space.bytes(),
+                                                                        Long::sum))));
+        return bytes;
+    }
+
+    private List<User> of(VolumeSpace volume) {
+        List<User> users = new ArrayList<>();
+        VolumeRow row = volume.row();
+        for (SnapshotRow snapshot : volume.snapshots()) {
+            if (snapshot.taken() && !snapshot.deleted() && !JobRule.owns(tables, snapshot)) {
+                users.add(
+                        new User(
+                                row.name() + "@" + snapshot.name(),
+                                Kind.SNAPSHOT,
+                                volume.used(false, snapshot::sameAs),
+                                new ProjectedDeletion(accounts)
+                                        .snapshot(snapshot)
+                                        .frees()
+                                        .orElse(0L),
+                                List.of(Dependents.deletion(tables, snapshot))));
+            }
+        }
+        ProjectedDeletion deletion = new ProjectedDeletion(accounts);
+        List<String> commands = new ArrayList<>();
+        if (Views.hasName(tables, row)) {
+            commands.add(delete(row, deletion));
+        } else {
+            Dependents dependents = Dependents.of(tables, row);
+            for (SnapshotRow snapshot : dependents.snapshots()) {
+                deletion.snapshot(snapshot);
+                commands.add(Dependents.deletion(tables, snapshot));
+            }
+            dependents.clones().forEach(clone -> commands.add(delete(clone, deletion)));
+        }
+        users.add(
+                new User(
+                        VolumeNames.of(tables, row),
+                        row.deleted() ? Kind.DELETED_PARENT : Kind.VOLUME,
+                        volume.used(),
+                        deletion.frees().orElse(0L),
+                        List.copyOf(commands)));
+        return users;
+    }
+
+    private String delete(VolumeRow row, ProjectedDeletion deletion) {
+        deletion.volume(row.id());
+        return "ashlar volume delete "
+                + row.name()
+                + (Views.namedSnapshots(tables, row.id()).isEmpty() ? "" : " --snapshots");
+    }
+}

@@ -1,0 +1,226 @@
+package io.ashlar.metadata.catalog.query;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.ProjectedDeletion;
+import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.SpaceAccounts;
+import io.ashlar.metadata.catalog.rules.VolumeNames;
+import io.ashlar.metadata.catalog.rules.VolumeSpace;
+import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeUsage;
+import io.ashlar.metadata.table.TablesView;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Answers the queries for the space by class, prefix, volume and snapshot. */
+public final class UsageLists {
+
+    /** A place in the list of volumes: the largest come first, and those of unknown size last. */
+    private record Rank(long bytes, long id) implements Comparable<Rank> {
+
+        private static final Rank START = new Rank(Long.MAX_VALUE, 0);
+        private static final Pattern FORM = Pattern.compile("(-1|\\d{1,18})\\.(\\d{1,18})");
+
+        static Rank of(VolumeSpace volume) {
+            return new Rank(volume.known() ? volume.used() : -1, volume.row().id().value());
+        }
+
+        static Rank parse(String cursor) {
+            Matcher parts = FORM.matcher(cursor);
+            if (parts.matches()) {
+                return new Rank(Long.parseLong(parts.group(1)), Long.parseLong(parts.group(2)));
+            }
+            if (cursor.isEmpty()) {
+                return START;
+            }
+            throw new Refusal(
+                    ErrorCode.INVALID,
+                    "'%s' is not the cursor of a page: use the one that the previous page gave"
+                            .formatted(cursor));
+        }
+
+        String cursor() {
+            return bytes + "." + id;
+        }
+
+        @Override
+        public int compareTo(Rank other) {
+            return bytes == other.bytes
+                    ? Long.compare(id, other.id)
+                    : Long.compare(other.bytes, bytes);
+        }
+    }
+
+    private UsageLists() {}
+
+    /** Answers with the totals and a page of volumes. */
+    public static Answer answer(TablesView tables, LeaderView leader, Query.ShowUsage q) {
+        try {
+            return usage(tables, leader, q);
+        } catch (Refusal refusal) {
+            return refusal.answer();
+        }
+    }
+
+    /** Answers with the figures of single volumes and their snapshots. */
+    public static Answer answer(TablesView tables, LeaderView leader, Query.ShowVolumeUsage q) {
+        if (q.volumes().size() > Query.ShowVolumeUsage.MAX_VOLUMES) {
+            return new Answer.Rejected(
+                    ErrorCode.INVALID,
+                    "name at most %d volumes at once".formatted(Query.ShowVolumeUsage.MAX_VOLUMES));
+        }
+        SpaceAccounts accounts = SpaceAccounts.of(tables, leader.reports());
+        return new Answer.VolumeUsages(
+                q.volumes().stream()
+                        .filter(id -> tables.volumes().get(id).isPresent())
+                        .map(accounts::volume)
+                        .map(volume -> usage(tables, accounts, volume, volume.snapshots()))
+                        .toList());
+    }
+
+    private static Answer usage(TablesView tables, LeaderView leader, Query.ShowUsage q) {
+        if (q.limit() < 0 || q.limit() > Query.ShowUsage.MAX_VOLUMES) {
+            throw new Refusal(
+                    ErrorCode.INVALID,
+                    "a page has 0 to %d volumes, not %d"
+                            .formatted(Query.ShowUsage.MAX_VOLUMES, q.limit()));
+        }
+        Rank after = Rank.parse(q.after());
+        List<DeviceRow> devices = devices(tables, q.deviceClass());
+        SpaceAccounts accounts =
+                q.deviceClass().isEmpty()
+                        ? SpaceAccounts.of(tables, leader.reports())
+                        : SpaceAccounts.on(
+                                tables,
+                                leader.reports(),
+                                devices.stream().map(DeviceRow::id).toList());
+        List<VolumeSpace> volumes = accounts.volumes(q.prefix());
+        if (volumes.isEmpty() && !q.prefix().isEmpty() && !isUsed(tables, q.prefix())) {
+            throw new Refusal(
+                    ErrorCode.NOT_FOUND,
+                    "no volume's name begins with '%s', and no token has this prefix"
+                            .formatted(q.prefix()));
+        }
+        // The page keeps one more volume, which shows that another page follows.
+        TreeMap<Rank, VolumeSpace> page = new TreeMap<>();
+        for (VolumeSpace volume : volumes) {
+            Rank rank = Rank.of(volume);
+            if (rank.compareTo(after) > 0) {
+                page.put(rank, volume);
+                if (page.size() > q.limit() + 1) {
+                    page.pollLastEntry();
+                }
+            }
+        }
+        boolean more = page.size() > q.limit();
+        if (more) {
+            page.pollLastEntry();
+        }
+        return new Answer.SpaceUsage(
+                UsageTotals.byClass(tables, leader, devices),
+                UsageTotals.byPrefix(tables, leader, q.prefix(), volumes),
+                page.values().stream()
+                        .map(volume -> usage(tables, accounts, volume, List.of()))
+                        .toList(),
+                more && !page.isEmpty() ? page.lastKey().cursor() : "");
+    }
+
+    private static boolean isUsed(TablesView tables, String prefix) {
+        return !tables.names().page(prefix, prefix + Character.MAX_VALUE, 1).isEmpty()
+                || tables.tokens().rows().stream()
+                        .anyMatch(token -> token.prefix().startsWith(prefix));
+    }
+
+    private static List<DeviceRow> devices(TablesView tables, String wanted) {
+        List<DeviceRow> all = tables.devices().rows();
+        if (wanted.isEmpty()) {
+            return all;
+        }
+        List<DeviceRow> found =
+                all.stream().filter(row -> UsageTotals.classOf(row).equals(wanted)).toList();
+        if (found.isEmpty()) {
+            List<String> classes =
+                    all.stream()
+                            .map(UsageTotals::classOf)
+                            .filter(name -> !name.isEmpty())
+                            .distinct()
+                            .sorted()
+                            .toList();
+            throw new Refusal(
+                    ErrorCode.NOT_FOUND,
+                    "no device has the class '%s'; %s"
+                            .formatted(
+                                    wanted,
+                                    classes.isEmpty()
+                                            ? "no device has a class"
+                                            : "the classes are " + String.join(", ", classes)));
+        }
+        return found;
+    }
+
+    private static VolumeUsage usage(
+            TablesView tables,
+            SpaceAccounts accounts,
+            VolumeSpace volume,
+            List<SnapshotRow> listed) {
+        VolumeRow row = volume.row();
+        boolean current = !row.deleted();
+        return new VolumeUsage(
+                row.id(),
+                VolumeNames.of(tables, row),
+                row.deleted(),
+                row.sizeBytes(),
+                row.policy().mirrors(),
+                parent(tables, volume),
+                volume.snapshots().size(),
+                new ProjectedDeletion(accounts)
+                        .volume(row.id())
+                        .frees()
+                        .map(frees ->
+                                new VolumeUsage.Bytes(
+                                        volume.data(current, _ -> false),
+                                        volume.used(),
+                                        volume.used() - volume.used(current, _ -> false),
+                                        frees)),
+                listed.stream()
+                        .map(snapshot ->
+                                new VolumeUsage.Snapshot(
+                                        snapshot.id(),
+                                        snapshot.name(),
+                                        snapshot.deleted(),
+                                        new ProjectedDeletion(accounts)
+                                                .snapshot(snapshot)
+                                                .frees()
+                                                .map(frees ->
+                                                        new VolumeUsage.SnapshotBytes(
+                                                                volume.data(
+                                                                        false, snapshot::sameAs),
+                                                                frees))))
+                        .toList());
+    }
+
+    /**
+     * A clone that was flattened or deleted still depends on its parent through its older
+     * snapshots.
+     */
+    private static String parent(TablesView tables, VolumeSpace volume) {
+        return volume.row()
+                .origin()
+                .or(() ->
+                        volume.snapshots().stream()
+                                .flatMap(row -> row.origin().stream())
+                                .findFirst())
+                .map(origin ->
+                        VolumeNames.of(tables, tables.volumes().get(origin.volume()).orElseThrow())
+                                + "@"
+                                + tables.snapshots().get(origin.key()).orElseThrow().name())
+                .orElse("");
+    }
+}

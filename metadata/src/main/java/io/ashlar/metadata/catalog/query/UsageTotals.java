@@ -1,0 +1,101 @@
+package io.ashlar.metadata.catalog.query;
+
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.SpaceTotal;
+import io.ashlar.metadata.catalog.rules.StorageQuotaRule;
+import io.ashlar.metadata.catalog.rules.VolumeSpace;
+import io.ashlar.metadata.model.ClassUsage;
+import io.ashlar.metadata.model.DeviceClass;
+import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.DeviceState;
+import io.ashlar.metadata.model.PrefixUsage;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.metadata.model.Usage;
+import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Adds up the space by device class and by prefix. */
+final class UsageTotals {
+
+    private UsageTotals() {}
+
+    static String classOf(DeviceRow device) {
+        return device.deviceClass().map(DeviceClass::name).orElse("");
+    }
+
+    /** Returns the totals of those devices that are online, sorted by class. */
+    static List<ClassUsage> byClass(TablesView tables, LeaderView leader, List<DeviceRow> devices) {
+        Map<DeviceId, ServerReport.DeviceSpace> spaces = new HashMap<>();
+        leader.reports()
+                .values()
+                .forEach(report ->
+                        report.devices().forEach(space -> spaces.put(space.device(), space)));
+        Map<String, List<DeviceId>> classes = new TreeMap<>();
+        devices.stream()
+                .filter(row -> row.state() == DeviceState.ONLINE)
+                .forEach(row ->
+                        classes.computeIfAbsent(classOf(row), _ -> new ArrayList<>())
+                                .add(row.id()));
+        List<ClassUsage> totals = new ArrayList<>();
+        classes.forEach((name, ids) -> {
+            List<ServerReport.DeviceSpace> known =
+                    ids.stream().flatMap(id -> Stream.ofNullable(spaces.get(id))).toList();
+            totals.add(
+                    new ClassUsage(
+                            name,
+                            ids.size(),
+                            ids.size() - known.size(),
+                            ids.stream()
+                                    .mapToLong(
+                                            id -> tables.usage().get(id).orElse(Usage.NONE).bytes())
+                                    .sum(),
+                            known.stream()
+                                    .map(space ->
+                                            new ClassUsage.Bytes(
+                                                    space.usedBytes(), space.freeBytes()))
+                                    .reduce((a, b) ->
+                                            new ClassUsage.Bytes(
+                                                    a.used() + b.used(), a.free() + b.free()))));
+        });
+        return totals;
+    }
+
+    /** Returns the totals of a prefix, and then of the longer prefixes that tokens have. */
+    static List<PrefixUsage> byPrefix(
+            TablesView tables, LeaderView leader, String selected, List<VolumeSpace> volumes) {
+        List<TokenRow> tokens = tables.tokens().rows();
+        Map<String, SpaceTotal> totals = new HashMap<>();
+        totals.put(selected, new SpaceTotal());
+        tokens.stream()
+                .map(TokenRow::prefix)
+                .filter(prefix -> prefix.startsWith(selected))
+                .forEach(prefix -> totals.put(prefix, new SpaceTotal()));
+        int[] lengths = totals.keySet().stream().mapToInt(String::length).distinct().toArray();
+        for (VolumeSpace volume : volumes) {
+            String name = volume.row().name();
+            for (int length : lengths) {
+                SpaceTotal total =
+                        length <= name.length() ? totals.get(name.substring(0, length)) : null;
+                if (total != null) {
+                    total.add(volume);
+                }
+            }
+        }
+        return totals.entrySet().stream()
+                .sorted(Map.Entry.comparingByKey())
+                .map(entry ->
+                        entry.getValue()
+                                .usage(
+                                        entry.getKey(),
+                                        StorageQuotaRule.storedLimit(
+                                                tokens, entry.getKey(), leader.clockMillis())))
+                .toList();
+    }
+}

@@ -1,0 +1,93 @@
+package io.ashlar.metadata.catalog.rules;
+
+import io.ashlar.metadata.model.SnapshotHeir;
+import io.ashlar.metadata.model.SnapshotKey;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * What keeps a deleted volume in the tables. The volume goes when all of these snapshots are
+ * deleted, and all of these clones are flattened or deleted.
+ */
+public record Dependents(List<VolumeRow> clones, List<SnapshotRow> snapshots) {
+
+    /** The maximum number of commands in a message. */
+    private static final int MAX_COMMANDS = 8;
+
+    /** Finds the dependents of a deleted volume. */
+    public static Dependents of(TablesView tables, VolumeRow volume) {
+        List<VolumeRow> clones = new ArrayList<>();
+        List<SnapshotRow> named = new ArrayList<>();
+        Deque<SnapshotRow> open = new ArrayDeque<>(Views.snapshots(tables, volume.id()));
+        Map<SnapshotKey, List<SnapshotRow>> byParent = new HashMap<>();
+        while (!open.isEmpty()) {
+            SnapshotRow row = open.remove();
+            if (!row.deleted()) {
+                named.add(row);
+            }
+            int before = clones.size();
+            tables.heirs()
+                    .scan(
+                            SnapshotHeir.first(row.key()),
+                            SnapshotHeir.last(row.key()),
+                            (_, id) -> clones.add(tables.volumes().get(id).orElseThrow()));
+            if (row.heirs() > clones.size() - before) {
+                // The other references are from snapshots of clones, to which no index leads.
+                if (byParent.isEmpty()) {
+                    tables.snapshots()
+                            .scan((_, other) ->
+                                    other.origin()
+                                            .ifPresent(origin ->
+                                                    byParent.computeIfAbsent(
+                                                                    origin.key(),
+                                                                    _ -> new ArrayList<>())
+                                                            .add(other)));
+                }
+                open.addAll(byParent.getOrDefault(row.key(), List.of()));
+            }
+        }
+        return new Dependents(List.copyOf(clones), List.copyOf(named));
+    }
+
+    /** Returns the command that deletes a snapshot. */
+    public static String deletion(TablesView tables, SnapshotRow row) {
+        return "ashlar snapshot delete %s@%s"
+                .formatted(Views.name(tables, row.volume()), row.name());
+    }
+
+    /**
+     * Returns what an operator can do about the device class that a volume requires. The class of a
+     * deleted volume cannot be changed.
+     */
+    public static String classRemedy(TablesView tables, VolumeRow volume) {
+        if (!volume.deleted()) {
+            return "add a device of that class, or remove the requirement with 'ashlar volume set %s --device-class any'"
+                    .formatted(volume.name());
+        }
+        Dependents dependents = of(tables, volume);
+        List<String> commands = new ArrayList<>();
+        dependents.clones.forEach(clone -> commands.add("ashlar volume flatten " + clone.name()));
+        dependents.snapshots.forEach(row -> commands.add(deletion(tables, row)));
+        return "the volume is deleted, and kept for its clones or snapshots; add a device of that class, or release the volume with "
+                + quoted(commands);
+    }
+
+    /** Lists the first commands in quotes, and counts the others. */
+    public static String quoted(List<String> commands) {
+        return commands.stream()
+                        .limit(MAX_COMMANDS)
+                        .map(command -> "'" + command + "'")
+                        .collect(Collectors.joining(", "))
+                + (commands.size() > MAX_COMMANDS
+                        ? " and %d more such commands".formatted(commands.size() - MAX_COMMANDS)
+                        : "");
+    }
+}

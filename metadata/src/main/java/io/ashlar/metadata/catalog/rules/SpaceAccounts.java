@@ -1,0 +1,131 @@
+package io.ashlar.metadata.catalog.rules;
+
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.DeviceMirror;
+import io.ashlar.metadata.model.Lease;
+import io.ashlar.metadata.model.MirrorSpace;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Finds the space of volumes. Lists, metrics and quotas all get their figures here. An extent
+ * counts once for each mirror that its policy requires, so a repair or move changes nothing. Not
+ * thread-safe.
+ */
+public final class SpaceAccounts {
+
+    /** If more than this fraction of the volumes is selected, a scan is cheaper than lookups. */
+    private static final int SCAN_DIVISOR = 4;
+
+    private final TablesView tables;
+    private final ExtentSizes sizes;
+    private final Optional<Map<ExtentId, Integer>> copies;
+    private final Map<VolumeId, VolumeSpace> loaded = new HashMap<>();
+
+    private SpaceAccounts(
+            TablesView tables,
+            Map<ServerId, ServerReport> reports,
+            Optional<Map<ExtentId, Integer>> copies) {
+        this.tables = tables;
+        this.sizes = new ExtentSizes(tables, reports);
+        this.copies = copies;
+    }
+
+    /** Counts the mirrors on all devices. */
+    public static SpaceAccounts of(TablesView tables, Map<ServerId, ServerReport> reports) {
+        return new SpaceAccounts(tables, reports, Optional.empty());
+    }
+
+    /** Counts only the mirrors on these devices. */
+    public static SpaceAccounts on(
+            TablesView tables, Map<ServerId, ServerReport> reports, List<DeviceId> devices) {
+        Map<ExtentId, Integer> copies = new HashMap<>();
+        for (DeviceId device : devices) {
+            tables.placed()
+                    .scan(
+                            DeviceMirror.first(device),
+                            DeviceMirror.last(device),
+                            (_, at) -> copies.merge(at.extent(), 1, Integer::sum));
+        }
+        return new SpaceAccounts(tables, reports, Optional.of(copies));
+    }
+
+    /** Returns the space of a volume, which must exist. */
+    public VolumeSpace volume(VolumeId id) {
+        return loaded.computeIfAbsent(
+                id,
+                _ ->
+                        space(
+                                tables.volumes().get(id).orElseThrow(),
+                                Views.snapshots(tables, id),
+                                this::lookUp));
+    }
+
+    /**
+     * Returns the volumes with a counted mirror whose name, or last name, begins with a prefix. It
+     * reads every volume's row.
+     */
+    public List<VolumeSpace> volumes(String prefix) {
+        List<VolumeRow> rows = new ArrayList<>();
+        tables.volumes()
+                .scan((_, row) -> {
+                    if (row.name().startsWith(prefix)
+                            && copies.map(on -> row.extents().stream().anyMatch(on::containsKey))
+                                    .orElse(true)) {
+                        rows.add(row);
+                    }
+                });
+        Map<VolumeId, List<SnapshotRow>> snapshots = new HashMap<>();
+        tables.snapshots()
+                .scan((_, row) ->
+                        snapshots.computeIfAbsent(row.volume(), _ -> new ArrayList<>()).add(row));
+        Function<ExtentId, Optional<MirrorSpace>> extents =
+                rows.size() > tables.tally().volumes() / SCAN_DIVISOR
+                        ? scanExtents()
+                        : this::lookUp;
+        return rows.stream()
+                .map(row -> space(row, snapshots.getOrDefault(row.id(), List.of()), extents))
+                .toList();
+    }
+
+    private Optional<MirrorSpace> lookUp(ExtentId extent) {
+        return sizes.of(tables.extents().get(extent).orElseThrow());
+    }
+
+    private Function<ExtentId, Optional<MirrorSpace>> scanExtents() {
+        Map<ExtentId, MirrorSpace> all = new HashMap<>();
+        tables.extents().scan((id, row) -> sizes.of(row).ifPresent(space -> all.put(id, space)));
+        return id -> Optional.ofNullable(all.get(id));
+    }
+
+    private VolumeSpace space(
+            VolumeRow row,
+            List<SnapshotRow> snapshots,
+            Function<ExtentId, Optional<MirrorSpace>> extents) {
+        List<VolumeSpace.Part> parts = new ArrayList<>(row.extents().size());
+        boolean known = true;
+        for (int index = 0; index < row.extents().size(); index++) {
+            ExtentId id = row.extents().get(index);
+            int count =
+                    copies.isPresent() ? copies.get().getOrDefault(id, 0) : row.policy().mirrors();
+            Optional<MirrorSpace> space = count == 0 ? Optional.empty() : extents.apply(id);
+            if (space.isPresent()) {
+                parts.add(new VolumeSpace.Part(index, count, space.get()));
+            }
+            known &= count == 0 || space.isPresent();
+        }
+        // A volume that never had a coordinator was never written.
+        return new VolumeSpace(row, snapshots, parts, known || row.lease().equals(Lease.NEVER));
+    }
+}

@@ -1,0 +1,48 @@
+package io.ashlar.metadata.catalog.rules;
+
+import io.ashlar.metadata.model.PrefixUsage;
+import io.ashlar.metadata.model.StorageQuota;
+import java.util.Optional;
+
+/** Adds up the space of volumes, in the measures that quotas limit. Not thread-safe. */
+public final class SpaceTotal {
+
+    private long volumes;
+    private long volumesUnknown;
+    private long snapshots;
+    private long provisioned;
+    private long used;
+    private long reserved;
+    private long snapshotData;
+
+    /** Adds a volume. */
+    public void add(VolumeSpace volume) {
+        long data = volume.snapshots().isEmpty() ? 0 : volume.data(false, _ -> true);
+        volumes += volume.row().deleted() ? 0 : 1;
+        volumesUnknown += volume.known() ? 0 : 1;
+        snapshots += volume.snapshots().size();
+        provisioned += volume.provisioned();
+        used += volume.used();
+        reserved += volume.provisioned() + data * volume.row().policy().mirrors();
+        snapshotData += data;
+    }
+
+    /** Returns the totals as those of a prefix. */
+    public PrefixUsage usage(String prefix, long storedLimit) {
+        return new PrefixUsage(
+                prefix,
+                volumes,
+                volumesUnknown,
+                snapshots,
+                provisioned,
+                storedLimit,
+                volumesUnknown == 0
+                        ? Optional.of(new PrefixUsage.Bytes(used, reserved, snapshotData))
+                        : Optional.empty());
+    }
+
+    /** Returns what counts against a quota, as far as it is known. */
+    StorageQuota charged() {
+        return new StorageQuota(reserved, snapshots, snapshotData);
+    }
+}

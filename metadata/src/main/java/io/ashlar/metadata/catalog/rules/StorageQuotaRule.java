@@ -1,0 +1,373 @@
+package io.ashlar.metadata.catalog.rules;
+
+import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.Role;
+import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.SnapshotKey;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.StorageQuota;
+import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongFunction;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Checks a token's limits on stored bytes and snapshots. Writes are never refused for a quota, so a
+ * change is admitted only if the limits still hold after every block has been written again: a
+ * volume counts with its size, and a snapshot with all data that it refers to.
+ *
+ * <p>A check reads the rows of all volumes under the prefix. It runs only for a change that adds to
+ * a measure which the token limits.
+ */
+public final class StorageQuotaRule {
+
+    private final TablesView tables;
+    private final TokenRow token;
+    private final SpaceAccounts accounts;
+
+    private StorageQuotaRule(
+            TablesView tables, Map<ServerId, ServerReport> reports, TokenRow token) {
+        this.tables = tables;
+        this.token = token;
+        this.accounts = SpaceAccounts.of(tables, reports);
+    }
+
+    /**
+     * Refuses a change with {@code OVER_QUOTA}, or with {@code UNAVAILABLE} if the answer depends
+     * on sizes that have not been reported yet.
+     */
+    public static void check(TablesView tables, LeaderView leader, TokenRow token, Event change) {
+        refusal(tables, leader.reports(), token, change, Set.of())
+                .ifPresent(why -> {
+                    throw new Refusal(why);
+                });
+    }
+
+    /**
+     * Whether the tables alone show that a change exceeds a limit. Every peer checks this, because
+     * concurrent changes are planned without each other.
+     */
+    public static boolean exceededWhenApplied(TablesView tables, TokenRow token, Event change) {
+        TokenRow counted =
+                token.withStorage(
+                        new StorageQuota(
+                                token.limits().storedBytes(), token.limits().snapshots(), 0));
+        return refusal(tables, Map.of(), counted, change, Set.of())
+                .filter(why -> why.code() == ErrorCode.OVER_QUOTA)
+                .isPresent();
+    }
+
+    /**
+     * Refuses the snapshots of a schedule unless, for each prefix of their volumes, one of its
+     * tokens could take them. The snapshots that the new ones replace do not count.
+     */
+    public static void checkSchedule(
+            TablesView tables, LeaderView leader, ScheduleRow schedule, Event fired) {
+        List<TokenRow> tokens = tables.tokens().rows();
+        List<String> names = schedule.volumes().stream().map(id -> Views.name(tables, id)).toList();
+        List<String> prefixes =
+                tokens.stream()
+                        .filter(token ->
+                                token.storage().isPresent()
+                                        && names.stream().anyMatch(token::covers))
+                        .map(TokenRow::prefix)
+                        .distinct()
+                        .toList();
+        for (String prefix : prefixes) {
+            Set<SnapshotKey> replaced = replaced(tables, schedule);
+            List<Optional<Answer.Rejected>> refusals =
+                    inForce(tokens, prefix, leader.clockMillis()).stream()
+                            .map(token -> refusal(tables, leader.reports(), token, fired, replaced))
+                            .toList();
+            if (!refusals.isEmpty() && refusals.stream().allMatch(Optional::isPresent)) {
+                throw new Refusal(refusals.getLast().orElseThrow());
+            }
+        }
+    }
+
+    private static Set<SnapshotKey> replaced(TablesView tables, ScheduleRow schedule) {
+        Set<SnapshotKey> replaced = new HashSet<>();
+        for (VolumeId volume : schedule.volumes()) {
+            List<SnapshotRow> own =
+                    Views.namedSnapshots(tables, volume).stream()
+                            .filter(row -> row.schedule() == schedule.id())
+                            .toList();
+            if (own.size() == schedule.keep() && own.getFirst().heirs() == 0) {
+                replaced.add(own.getFirst().key());
+            }
+        }
+        return replaced;
+    }
+
+    /**
+     * Returns the tokens that change the volumes of exactly this prefix. Expired ones count if
+     * there is no other.
+     */
+    private static List<TokenRow> inForce(List<TokenRow> tokens, String prefix, long nowMillis) {
+        List<TokenRow> all =
+                tokens.stream()
+                        .filter(token ->
+                                token.role() == Role.VOLUMES && token.prefix().equals(prefix))
+                        .toList();
+        List<TokenRow> valid = all.stream().filter(token -> !token.expired(nowMillis)).toList();
+        return valid.isEmpty() ? all : valid;
+    }
+
+    /**
+     * Returns the highest limit on stored bytes among the tokens of a prefix; 0 if one has no
+     * limit.
+     */
+    public static long storedLimit(List<TokenRow> tokens, String prefix, long nowMillis) {
+        List<Long> limits =
+                inForce(tokens, prefix, nowMillis).stream()
+                        .map(token -> token.limits().storedBytes())
+                        .toList();
+        return limits.isEmpty() || limits.contains(0L) ? 0 : Collections.max(limits);
+    }
+
+    /**
+     * Refuses a new token whose limits are below what the volumes under its prefix are known to
+     * use.
+     */
+    public static void checkNew(TablesView tables, LeaderView leader, TokenRow token) {
+        if (!token.quota().equals(Quota.NONE)) {
+            Quota used = QuotaRule.count(tables, token.prefix());
+            checkNew(
+                    token,
+                    "--quota-volumes",
+                    token.quota().volumes(),
+                    used.volumes(),
+                    String::valueOf);
+            checkNew(token, "--quota-bytes", token.quota().bytes(), used.bytes(), ByteSize::new);
+        }
+        if (token.storage().isPresent()) {
+            SpaceTotal total = new SpaceTotal();
+            new StorageQuotaRule(tables, leader.reports(), token).volumes().forEach(total::add);
+            StorageQuota used = total.charged();
+            checkNew(
+                    token,
+                    "--quota-snapshots",
+                    token.limits().snapshots(),
+                    used.snapshots(),
+                    String::valueOf);
+            checkNew(
+                    token,
+                    "--quota-stored",
+                    token.limits().storedBytes(),
+                    used.storedBytes(),
+                    ByteSize::new);
+            checkNew(
+                    token,
+                    "--quota-snapshot-bytes",
+                    token.limits().snapshotBytes(),
+                    used.snapshotBytes(),
+                    ByteSize::new);
+        }
+    }
+
+    private static void checkNew(
+            TokenRow token, String option, long limit, long used, LongFunction<Object> unit) {
+        if (exceeds(used, limit)) {
+            throw new Refusal(
+                    ErrorCode.OVER_QUOTA,
+                    "%s %s is below the %s that %s use now: raise it, or delete some first"
+                            .formatted(
+                                    option,
+                                    unit.apply(limit),
+                                    unit.apply(used),
+                                    token.prefix().isEmpty()
+                                            ? "the volumes"
+                                            : "the volumes with the prefix '"
+                                                    + token.prefix()
+                                                    + "'"));
+        }
+    }
+
+    private static boolean exceeds(long used, long limit) {
+        return limit > 0 && used > limit;
+    }
+
+    private static Optional<Answer.Rejected> refusal(
+            TablesView tables,
+            Map<ServerId, ServerReport> reports,
+            TokenRow token,
+            Event change,
+            Set<SnapshotKey> replaced) {
+        if (token.storage().isEmpty()) {
+            return Optional.empty();
+        }
+        StorageQuotaRule rule = new StorageQuotaRule(tables, reports, token);
+        return switch (change) {
+            case Event.SnapshotsPlanned e -> rule.withSnapshots(e.snapshots(), replaced);
+            case Event.ScheduleFired e -> rule.withSnapshots(e.snapshots(), replaced);
+            case Event.VolumeCreated e ->
+                    rule.withMore(e.volume().sizeBytes() * e.volume().policy().mirrors(), 0);
+            case Event.VolumeGrown e when tables.volumes().get(e.volume()).isPresent() ->
+                    rule.withMore(
+                            (e.sizeBytes() - e.expectedBytes())
+                                    * tables.volumes()
+                                            .get(e.volume())
+                                            .orElseThrow()
+                                            .policy()
+                                            .mirrors(),
+                            0);
+            case Event.VolumeConfigured e
+                    when e.next().mirrors() > e.expected().mirrors()
+                            && tables.volumes().get(e.volume()).isPresent() ->
+                    rule.withMirrors(
+                            rule.accounts.volume(e.volume()),
+                            e.next().mirrors() - e.expected().mirrors());
+            default -> Optional.empty();
+        };
+    }
+
+    /**
+     * Returns the volumes under the prefix, and the deleted ones that they keep, which have no
+     * name.
+     */
+    private Collection<VolumeSpace> volumes() {
+        Map<VolumeId, VolumeSpace> found = new HashMap<>();
+        Deque<VolumeId> open = new ArrayDeque<>();
+        tables.names()
+                .scan(
+                        token.prefix(),
+                        token.prefix() + Character.MAX_VALUE,
+                        (_, id) -> open.add(id));
+        while (!open.isEmpty()) {
+            VolumeSpace volume = accounts.volume(open.remove());
+            if (found.put(volume.row().id(), volume) == null) {
+                volume.row().origin().ifPresent(origin -> open.add(origin.volume()));
+                volume.snapshots()
+                        .forEach(
+                                row -> row.origin().ifPresent(origin -> open.add(origin.volume())));
+            }
+        }
+        return found.values().stream().filter(volume -> token.covers(volume.row().name())).toList();
+    }
+
+    private Optional<Answer.Rejected> withMirrors(VolumeSpace volume, int more) {
+        return withMore(
+                more * (volume.row().sizeBytes() + volume.data(false, _ -> true)),
+                more * volume.unreportedData());
+    }
+
+    private Optional<Answer.Rejected> withMore(long bytes, long unreported) {
+        long limit = token.limits().storedBytes();
+        return limit == 0
+                ? Optional.empty()
+                : compare(
+                        new StorageQuota(limit, 0, 0),
+                        volumes(),
+                        new StorageQuota(bytes, 0, 0),
+                        new StorageQuota(unreported, 0, 0));
+    }
+
+    private Optional<Answer.Rejected> withSnapshots(
+            List<SnapshotRow> planned, Set<SnapshotKey> replaced) {
+        Collection<VolumeSpace> volumes = volumes();
+        Map<VolumeId, Long> counts =
+                planned.stream()
+                        .collect(Collectors.groupingBy(SnapshotRow::volume, Collectors.counting()));
+        StorageQuota more = StorageQuota.NONE;
+        StorageQuota unreported = StorageQuota.NONE;
+        for (VolumeSpace volume : volumes) {
+            long count = counts.getOrDefault(volume.row().id(), 0L);
+            if (count > 0) {
+                Predicate<SnapshotRow> stays = row -> !replaced.contains(row.key());
+                long data = volume.data(true, stays) - volume.data(false, _ -> true);
+                more =
+                        more.plus(
+                                charge(
+                                        volume,
+                                        count
+                                                - volume.snapshots().stream()
+                                                        .filter(stays.negate())
+                                                        .count(),
+                                        data));
+                unreported =
+                        unreported.plus(
+                                charge(volume, 0, volume.known() ? 0 : volume.row().sizeBytes()));
+            }
+        }
+        return compare(token.limits(), volumes, more, unreported);
+    }
+
+    private static StorageQuota charge(VolumeSpace volume, long snapshots, long data) {
+        return new StorageQuota(data * volume.row().policy().mirrors(), snapshots, data);
+    }
+
+    /**
+     * Compares the limits with the present use plus {@code more}, which may be too low by up to
+     * {@code unreported}.
+     */
+    private Optional<Answer.Rejected> compare(
+            StorageQuota limit,
+            Collection<VolumeSpace> volumes,
+            StorageQuota more,
+            StorageQuota unreported) {
+        SpaceTotal total = new SpaceTotal();
+        StorageQuota margin = unreported;
+        for (VolumeSpace volume : volumes) {
+            total.add(volume);
+            margin = margin.plus(charge(volume, 0, volume.unreportedData()));
+        }
+        StorageQuota used = total.charged();
+        StorageQuota after = used.plus(more);
+        if (exceeds(after.snapshots(), limit.snapshots())) {
+            return overQuota(
+                    "%d snapshots; %d exist, and this request adds %d"
+                            .formatted(limit.snapshots(), used.snapshots(), more.snapshots()));
+        }
+        if (exceeds(after.storedBytes(), limit.storedBytes())) {
+            return overQuota(
+                    "%s of stored bytes; its volumes, mirrors and snapshots can store %s already, and this request needs %s more"
+                            .formatted(
+                                    new ByteSize(limit.storedBytes()),
+                                    new ByteSize(used.storedBytes()),
+                                    new ByteSize(Math.max(0, more.storedBytes()))));
+        }
+        if (exceeds(after.snapshotBytes(), limit.snapshotBytes())) {
+            return overQuota(
+                    "%s of data in snapshots; they hold %s, and this request needs %s more"
+                            .formatted(
+                                    new ByteSize(limit.snapshotBytes()),
+                                    new ByteSize(used.snapshotBytes()),
+                                    new ByteSize(Math.max(0, more.snapshotBytes()))));
+        }
+        StorageQuota highest = after.plus(margin);
+        return exceeds(highest.storedBytes(), limit.storedBytes())
+                        || exceeds(highest.snapshotBytes(), limit.snapshotBytes())
+                ? Optional.of(
+                        new Answer.Rejected(
+                                ErrorCode.UNAVAILABLE,
+                                "the quota of token '%s' cannot be checked, because the servers have not reported the size of all its snapshots: try again in a moment"
+                                        .formatted(token.name())))
+                : Optional.empty();
+    }
+
+    private Optional<Answer.Rejected> overQuota(String detail) {
+        return Optional.of(
+                new Answer.Rejected(
+                        ErrorCode.OVER_QUOTA,
+                        "token '%s' has a quota of %s: delete snapshots or volumes first"
+                                .formatted(token.name(), detail)));
+    }
+}

@@ -1,0 +1,30 @@
+package io.ashlar.metadata.model;
+
+import io.ashlar.common.api.Internal;
+import java.util.Optional;
+
+/**
+ * The space of the online devices of one class.
+ *
+ * @param name the class; empty for the devices without one
+ * @param devicesUnknown the devices without a current report, which {@code bytes} omits
+ * @param provisionedBytes the size to which the mirrors on the devices can grow, without snapshots
+ * @param bytes empty if no device has a current report
+ */
+@Internal
+public record ClassUsage(
+        String name,
+        int devices,
+        int devicesUnknown,
+        long provisionedBytes,
+        Optional<Bytes> bytes) {
+
+    /** The space that holds data, and the space that can take more. */
+    @Internal
+    public record Bytes(long used, long free) {
+        /** Returns the part of the capacity that can hold data. */
+        public long usable() {
+            return used + free;
+        }
+    }
+}

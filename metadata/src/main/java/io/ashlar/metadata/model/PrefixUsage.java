@@ -1,0 +1,34 @@
+package io.ashlar.metadata.model;
+
+import io.ashlar.common.api.Internal;
+import java.util.Optional;
+
+/**
+ * The space of the volumes whose names begin with a prefix, including deleted ones that are kept.
+ *
+ * @param volumes the volumes that are not deleted
+ * @param snapshots their snapshots, including deleted ones that clones keep
+ * @param provisionedBytes the size of the volumes that are not deleted, times their mirrors
+ * @param storedLimit the highest quota of stored bytes among the prefix's tokens; 0 for no limit
+ * @param bytes empty if the space of any volume is unknown
+ */
+@Internal
+public record PrefixUsage(
+        String prefix,
+        long volumes,
+        long volumesUnknown,
+        long snapshots,
+        long provisionedBytes,
+        long storedLimit,
+        Optional<Bytes> bytes) {
+
+    /**
+     * The stored data.
+     *
+     * @param used what all mirrors store, including snapshots
+     * @param reserved what they would store if every block of every volume were written again
+     * @param snapshotData the data that snapshots refer to, counted for one mirror
+     */
+    @Internal
+    public record Bytes(long used, long reserved, long snapshotData) {}
+}
