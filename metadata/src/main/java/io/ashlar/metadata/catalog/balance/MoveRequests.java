@@ -5,6 +5,7 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.Dependents;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.VolumeNames;
@@ -117,8 +118,11 @@ public final class MoveRequests {
                     if (volume.policy().deviceClass().equals(name)) {
                         throw new Refusal(
                                 ErrorCode.UNPLACEABLE,
-                                "it is the last device of class '%s', which volume '%s' requires"
-                                        .formatted(name.get(), VolumeNames.of(tables, volume)));
+                                "it is the last device of class '%s', which volume '%s' requires: %s"
+                                        .formatted(
+                                                name.get(),
+                                                VolumeNames.of(tables, volume),
+                                                Dependents.classRemedy(tables, volume)));
                     }
                 });
     }

@@ -7,10 +7,12 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Decision.Answered;
 import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.rules.Dependents;
 import io.ashlar.metadata.catalog.rules.Eligibility;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Placement;
 import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.VolumeNames;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceMirror;
@@ -69,12 +71,13 @@ final class DeviceClassPlans {
                             .isEmpty()) {
                 throw new Refusal(
                         ErrorCode.UNPLACEABLE,
-                        "device %s of server '%s' holds a mirror of volume '%s', which needs class '%s', and no other device of that class can take it: add such a device, or change the volume's class first"
+                        "device %s of server '%s' holds a mirror of volume '%s', which needs class '%s', and no other device of that class can take it: %s"
                                 .formatted(
                                         next.path(),
                                         next.server(),
-                                        volume.name(),
-                                        policy.deviceClass().orElseThrow()));
+                                        VolumeNames.of(tables, volume),
+                                        policy.deviceClass().orElseThrow(),
+                                        Dependents.classRemedy(tables, volume)));
             }
         }
     }
