@@ -21,6 +21,7 @@ import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.Hold;
+import io.ashlar.ops.backup.SharedStores;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -112,6 +113,11 @@ final class BackupRoutes {
     private final ApiSettings settings;
     private final JobRunner jobs;
 
+    /**
+     * Separate from the stores of the jobs, so that a failed listing does not fail a running job.
+     */
+    private final SharedStores listedStores = new SharedStores(() -> true);
+
     BackupRoutes(ApiSettings settings, JobRunner jobs) {
         this.settings = settings;
         this.jobs = jobs;
@@ -175,9 +181,8 @@ final class BackupRoutes {
 
     private Page<StoredBackup> list(Call call) {
         List<StoredBackup> all =
-                jobs.stores()
-                        .use(() ->
-                                store(call).use(_ -> {}, backups -> list(backups, call.volume())));
+                listedStores.use(
+                        () -> store(call).use(_ -> {}, backups -> list(backups, call.volume())));
         return call.paging().of(all, StoredBackup::name);
     }
 

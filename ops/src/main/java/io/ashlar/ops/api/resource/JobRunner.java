@@ -56,11 +56,6 @@ public final class JobRunner implements AutoCloseable {
         return MAX_JOBS - slots.availablePermits();
     }
 
-    /** The backup stores of this instance. */
-    SharedStores stores() {
-        return stores;
-    }
-
     /** Starts a job that copies data. It waits for the copies that were accepted before it. */
     Job startCopy(Call call, String volume, Function<RunningJob, JobResult> work) {
         return start(
