@@ -464,7 +464,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             due.addAll(jobs.due(view, observed.nowMillis(), now));
             due.addAll(MaintenanceExpiry.due(view, observed.nowMillis()));
             due.addAll(slowDevices.due(view, now));
-            problemLogger.update(Reader.problems(view, observed));
+            problemLogger.poll(() -> Reader.problems(view, observed), System::nanoTime);
         }
         probe.probeNew(view.servers().rows());
         probe.probeQuiet(

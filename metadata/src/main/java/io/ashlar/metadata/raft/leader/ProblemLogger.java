@@ -3,7 +3,11 @@ package io.ashlar.metadata.raft.leader;
 import io.ashlar.metadata.model.Problem;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,10 +18,28 @@ import org.slf4j.LoggerFactory;
 public final class ProblemLogger {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProblemLogger.class);
+    private static final long MAX_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private record Key(String kind, String subject) {}
 
     private final Set<Key> open = new LinkedHashSet<>();
+    private OptionalLong nextAt = OptionalLong.empty();
+
+    /**
+     * Finds the problems and logs the changes, unless the last search was so recent that searching
+     * would take more than 1 % of the time, and less than ten seconds ago.
+     */
+    public void poll(Supplier<List<Problem>> search, LongSupplier clock) {
+        long start = clock.getAsLong();
+        if (nextAt.isEmpty() || start - nextAt.getAsLong() >= 0) {
+            update(search.get());
+            nextAt =
+                    OptionalLong.of(
+                            start
+                                    + Math.min(
+                                            MAX_INTERVAL_NANOS, 100 * (clock.getAsLong() - start)));
+        }
+    }
 
     /** Compares the current problems with those of the last call. */
     public void update(List<Problem> problems) {
@@ -49,7 +71,9 @@ public final class ProblemLogger {
             case Problem.COPY_STALLED ->
                     "volume '%s' no longer has a stalled copy".formatted(key.subject());
             case Problem.NO_RUNNER -> "no backup schedule lacks a runner any more";
-            default -> "server '%s' is no longer %s".formatted(key.subject(), key.kind());
+            case Problem.UNREACHABLE ->
+                    "server '%s' is no longer unreachable".formatted(key.subject());
+            default -> "the problem '%s' of '%s' is resolved".formatted(key.kind(), key.subject());
         };
     }
 }
