@@ -366,3 +366,42 @@ tests:
   - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
     eval_time: 22m
     exp_samples: []
+
+- name: warnings before an outage
+  interval: 1m
+  input_series:
+  - {series: 'ashlar_cluster_problems{kind="certificate-expiring"}', values: '1x16 0x2'}
+  - {series: 'ashlar_cluster_problems{kind="certificate-expired"}', values: '1x16 0x2'}
+  - {series: 'ashlar_cluster_problems{kind="token-expiring"}', values: '1x16 0x2'}
+  - {series: 'ashlar_cluster_problems{kind="device-filling"}', values: '1x16 0x2'}
+  - {series: 'ashlar_cluster_problems{kind="no-spare-capacity"}', values: '1x16 0x2'}
+  promql_expr_test:
+  - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+    eval_time: 16m
+    exp_samples:
+    - {labels: '{alertname="AshlarCertificateExpiring"}', value: 1}
+    - {labels: '{alertname="AshlarCertificateExpired"}', value: 1}
+    - {labels: '{alertname="AshlarTokenExpiring"}', value: 1}
+    - {labels: '{alertname="AshlarDeviceFilling"}', value: 1}
+    - {labels: '{alertname="AshlarNoSpareCapacity"}', value: 1}
+  - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+    eval_time: 18m
+    exp_samples: []
+
+- name: a certificate expires while the group has no leader, and is replaced
+  interval: 1m
+  input_series:
+  - {series: 'ashlar_certificate_expiry_timestamp_seconds{instance="a:1"}', values: '1020x19 2600000x2'}
+  promql_expr_test:
+  - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+    eval_time: 16m
+    exp_samples:
+    - {labels: '{alertname="AshlarCertificateExpiring"}', value: 1}
+  - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+    eval_time: 19m
+    exp_samples:
+    - {labels: '{alertname="AshlarCertificateExpiring"}', value: 1}
+    - {labels: '{alertname="AshlarCertificateExpired"}', value: 1}
+  - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+    eval_time: 21m
+    exp_samples: []

@@ -144,6 +144,22 @@ groups:
     annotations:
       summary: "device {{ $labels.device }} of {{ $labels.instance }} has less than 10% free space"
       command: ashlar server list
+  - alert: AshlarDeviceFilling
+    expr: max(ashlar_cluster_problems{kind="device-filling"}) > 0
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $value }} devices will be full within a week, at their recent rate"
+      description: Add devices, or trim or delete volumes or snapshots.
+      command: ashlar status
+  - alert: AshlarNoSpareCapacity
+    expr: max(ashlar_cluster_problems{kind="no-spare-capacity"}) > 0
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: if the largest server failed, the others would lack the space to rebuild its mirrors
+      description: Add devices, or delete volumes or snapshots.
+      command: ashlar status
   - alert: AshlarDeviceFailed
     expr: ashlar_device_failed == 1
     labels: {severity: warning}
@@ -278,6 +294,36 @@ groups:
       summary: backups are scheduled, but no runner is alive
       description: No scheduled backup is made until 'ashlar runner' is started.
       command: ashlar backup schedules
+
+  # ---- certificates and tokens ----
+  # A daemon's own metric names the file. The leader also knows daemons that are not scraped.
+  - alert: AshlarCertificateExpiring
+    expr: >-
+      ashlar_certificate_expiry_timestamp_seconds - time() < 30 * 86400
+      or on () max(ashlar_cluster_problems{kind="certificate-expiring"}) > 0
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: "a certificate expires within 30 days {{ $labels.instance }} {{ $labels.certificate }}"
+      description: Replace it, and send the daemon SIGHUP.
+      command: ashlar status
+  - alert: AshlarCertificateExpired
+    expr: >-
+      ashlar_certificate_expiry_timestamp_seconds - time() < 0
+      or on () max(ashlar_cluster_problems{kind="certificate-expired"}) > 0
+    labels: {severity: critical}
+    annotations:
+      summary: "a certificate has expired {{ $labels.instance }} {{ $labels.certificate }}"
+      description: New connections fail. Replace it, and send the daemon SIGHUP.
+      command: ashlar status
+  - alert: AshlarTokenExpiring
+    expr: max(ashlar_cluster_problems{kind="token-expiring"}) > 0
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $value }} API tokens expire soon, or have just expired"
+      description: Give their users new tokens, and revoke the old ones.
+      command: ashlar status
 
   # ---- the management API ----
   - alert: AshlarApiDown

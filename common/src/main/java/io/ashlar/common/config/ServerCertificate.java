@@ -14,6 +14,7 @@ public final class ServerCertificate implements Reloadable {
     private final Path certificate;
     private final Path key;
     private final ReloadableKeyManager manager;
+    private volatile CertificateExpiry expiry;
 
     /**
      * Reads the files.
@@ -23,14 +24,22 @@ public final class ServerCertificate implements Reloadable {
     public ServerCertificate(Path certificate, Path key) {
         this.certificate = certificate;
         this.key = key;
-        this.manager = new ReloadableKeyManager(OwnCertificate.read(certificate, key));
+        OwnCertificate first = OwnCertificate.read(certificate, key);
+        this.manager = new ReloadableKeyManager(first);
+        this.expiry = CertificateExpiry.ofChain(certificate, first.chain());
     }
 
     @Override
     public String readAgain() {
         OwnCertificate next = OwnCertificate.read(certificate, key);
         manager.replace(next);
+        expiry = CertificateExpiry.ofChain(certificate, next.chain());
         return "the certificate " + certificate + ", valid until " + next.end();
+    }
+
+    /** Returns when the certificate in use expires. */
+    public CertificateExpiry expiry() {
+        return expiry;
     }
 
     /** Returns the key manager, which presents the most recently loaded certificate. */

@@ -1,9 +1,12 @@
 package io.ashlar.common.config;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -31,15 +34,18 @@ public final class TlsFiles implements Reloadable {
     private final ReloadableTrustManager authority;
     private final Optional<ReloadableTrustManager> clientAuthority;
     private final AtomicInteger readings = new AtomicInteger();
+    private volatile List<CertificateExpiry> expiries;
 
     private TlsFiles(Path directory) {
         this.directory = directory;
-        key = new ReloadableKeyManager(key());
+        OwnCertificate own = key();
+        key = new ReloadableKeyManager(own);
         authority = new ReloadableTrustManager(authority("ca.pem"));
         clientAuthority =
                 clientsHaveCertificates()
                         ? Optional.of(new ReloadableTrustManager(authority("client-ca.pem")))
                         : Optional.empty();
+        expiries = expiries(own);
     }
 
     /**
@@ -68,6 +74,7 @@ public final class TlsFiles implements Reloadable {
         key.replace(newKey);
         authority.replace(newAuthority);
         clientAuthority.ifPresent(latest -> newClients.ifPresent(latest::replace));
+        expiries = expiries(newKey);
         readings.incrementAndGet();
         return "the certificate of " + directory + ", valid until " + newKey.end();
     }
@@ -82,6 +89,29 @@ public final class TlsFiles implements Reloadable {
 
     private X509ExtendedTrustManager authority(String name) {
         return ReloadableTrustManager.of(PemFile.read(directory.resolve(name)));
+    }
+
+    private List<CertificateExpiry> expiries(OwnCertificate own) {
+        List<CertificateExpiry> all = new ArrayList<>();
+        all.add(CertificateExpiry.ofChain(directory.resolve("cert.pem"), own.chain()));
+        all.add(
+                CertificateExpiry.ofAuthorities(
+                        directory.resolve("ca.pem"),
+                        List.of(authority.getAcceptedIssuers()),
+                        Optional.of(own.chain().getLast().getIssuerX500Principal())));
+        clientAuthority.ifPresent(clients ->
+                all.add(
+                        CertificateExpiry.ofAuthorities(
+                                directory.resolve("client-ca.pem"),
+                                List.of(clients.getAcceptedIssuers()),
+                                Optional.empty())));
+        return List.copyOf(all);
+    }
+
+    /** Returns when the certificates in use expire, one for each file. */
+    @Internal
+    public List<CertificateExpiry> expiries() {
+        return expiries;
     }
 
     /**

@@ -17,6 +17,7 @@ import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import java.util.Objects;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.junit.jupiter.api.BeforeAll;
@@ -48,7 +49,7 @@ class TlsFilesTest {
     @BeforeAll
     static void makeCertificates() throws Exception {
         first = make("first", "EC", "+0d");
-        second = make("second", "EC", "+0d");
+        second = make("second", "EC", "-80d");
         rsa = make("third", "RSA", "+0d");
         pss = make("fourth", "RSASSA-PSS", "+0d");
         expired = make("expired", "EC", "-400d");
@@ -207,5 +208,22 @@ class TlsFilesTest {
         assertArrayEquals(
                 first.pkcs8(),
                 Objects.requireNonNull(files.keyManager().getPrivateKey(underWay)).getEncoded());
+    }
+
+    @Test
+    void theExpiriesAreThoseOfTheCertificatesInUse() throws IOException {
+        long now = System.currentTimeMillis();
+        TlsFiles files = write(second.certificate, second.key);
+        write(first.certificate, first.key);
+        Files.writeString(folder.resolve("ca.pem"), expired.certificate + first.certificate);
+        assertTrue(files.expiries().getFirst().due(now));
+
+        files.readAgain();
+
+        // The expired authority did not sign this process's certificate.
+        assertEquals(
+                List.of(false, false), files.expiries().stream().map(one -> one.due(now)).toList());
+        Files.writeString(folder.resolve("client-ca.pem"), expired.certificate + first.certificate);
+        assertTrue(TlsFiles.in(folder).expiries().getLast().due(now));
     }
 }

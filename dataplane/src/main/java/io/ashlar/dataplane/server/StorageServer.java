@@ -310,6 +310,7 @@ public final class StorageServer implements AutoCloseable {
                                                         rollbackCheck.checkedDevices(),
                                                         candidates.contents()))
                                         .withDemand(space.demand())
+                                        .withGrowth(serverMetrics.growth())
                                         .withCopying(copies.pollDemand()));
         tasks.withDelay(
                 HEARTBEAT,

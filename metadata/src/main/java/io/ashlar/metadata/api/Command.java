@@ -1,6 +1,7 @@
 package io.ashlar.metadata.api;
 
 import io.ashlar.common.api.Internal;
+import io.ashlar.common.config.CertificateExpiry;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
@@ -14,6 +15,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.ClusterSettings;
+import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.ExtentCut;
@@ -866,4 +868,14 @@ public sealed interface Command {
     /** Releases a hold. Succeeds if it does not exist. */
     @Internal
     record ReleaseHold(UUID id) implements Command {}
+
+    /** States which certificates a daemon uses now. Only those that expire soon are recorded. */
+    @Internal
+    record ReportCertificates(DaemonName daemon, List<CertificateExpiry> certificates)
+            implements Command {
+        /** Copies the list. */
+        public ReportCertificates {
+            certificates = List.copyOf(certificates);
+        }
+    }
 }

@@ -6,6 +6,7 @@ import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.DeviceGrowth;
 import io.ashlar.metadata.model.MirrorCheck;
 import io.ashlar.metadata.model.MirrorContent;
 import io.ashlar.metadata.model.Problem;
@@ -16,6 +17,7 @@ import io.ashlar.metadata.model.UnreadableRange;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.proto.Requests;
 import io.ashlar.metadata.proto.internal.Space;
+import io.ashlar.metadata.proto.internal.Warnings;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -92,6 +94,8 @@ final class ReportCodec {
     private static Requests.ServerLoad encode(ServerLoad load) {
         Requests.ServerLoad.Builder p = Requests.ServerLoad.newBuilder().setCopying(load.copying());
         load.check().map(ReportCodec::encode).ifPresent(p::setCheck);
+        load.growth()
+                .forEach(one -> p.addGrowth(RecordMapper.encode(one, Warnings.DeviceGrowth.class)));
         if (!load.demand().equals(SpaceDemand.NONE)) {
             p.setDemand(RecordMapper.encode(load.demand(), Space.SpaceDemand.class));
         }
@@ -148,7 +152,10 @@ final class ReportCodec {
                         : SpaceDemand.NONE,
                 p.hasCheck() ? Optional.of(decode(p.getCheck())) : Optional.empty(),
                 List.of(),
-                Optional.empty());
+                Optional.empty(),
+                p.getGrowthList().stream()
+                        .map(one -> RecordMapper.decode(one, DeviceGrowth.class))
+                        .toList());
     }
 
     private static ServerReport.VolumeUse decode(Requests.VolumeUse p) {

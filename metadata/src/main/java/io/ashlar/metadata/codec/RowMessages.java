@@ -8,6 +8,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.proto.Rows;
 import io.ashlar.metadata.proto.internal.Rewrites;
+import io.ashlar.metadata.proto.internal.Warnings;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,7 +20,7 @@ public final class RowMessages {
     private record Codec(Parser<? extends MessageLite> parser, Conversion conversion) {}
 
     /** The outer classes of the {@code .proto} files that have rows. */
-    private static final List<Class<?>> FILES = List.of(Rows.class, Rewrites.class);
+    private static final List<Class<?>> FILES = List.of(Rows.class, Rewrites.class, Warnings.class);
 
     private static final Map<Class<?>, Codec> CODECS = new ConcurrentHashMap<>();
 

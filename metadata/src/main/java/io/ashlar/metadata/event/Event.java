@@ -11,8 +11,10 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.BackupRow;
+import io.ashlar.metadata.model.CertificateRow;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.Counters;
+import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
@@ -954,4 +956,22 @@ public sealed interface Event {
     /** A hold was released. */
     @Internal
     record HoldReleased(UUID id) implements Event {}
+
+    /**
+     * A daemon reported its certificates. A row without any is removed.
+     *
+     * @param obsolete the daemons that are gone, whose rows are removed
+     */
+    @Internal
+    record CertificatesReported(CertificateRow row, List<DaemonName> obsolete) implements Event {
+        /** Copies the list. */
+        public CertificatesReported {
+            obsolete = List.copyOf(obsolete);
+        }
+
+        @Override
+        public int level() {
+            return Feature.CERTIFICATES.peerLevel();
+        }
+    }
 }

@@ -60,7 +60,9 @@ public enum Feature {
     /** NVMe subsystems whose NQN has a publication's number. */
     NUMBERED_SUBSYSTEMS(9, 6),
     /** Quotas on stored bytes and snapshots. */
-    STORAGE_QUOTAS(10, 0);
+    STORAGE_QUOTAS(10, 0),
+    /** Records of certificates that expire soon. */
+    CERTIFICATES(10, 0);
 
     private final int peerLevel;
     private final int serverLevel;

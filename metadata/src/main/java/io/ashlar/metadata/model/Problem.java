@@ -62,4 +62,21 @@ public record Problem(String kind, String subject, String message) {
 
     /** A server's maintenance mode expired before the operator ended it. */
     public static final String MAINTENANCE_EXPIRED = "maintenance-expired";
+
+    /**
+     * A certificate of a daemon expires within 30 days, or a CA certificate does or has expired.
+     */
+    @Internal public static final String CERTIFICATE_EXPIRING = "certificate-expiring";
+
+    /** A daemon's own certificate has expired. For a server, the subject is the server's name. */
+    @Internal public static final String CERTIFICATE_EXPIRED = "certificate-expired";
+
+    /** An API token expires soon, or has just expired. The subject is its name. */
+    @Internal public static final String TOKEN_EXPIRING = "token-expiring";
+
+    /** If the server failed, the others would lack the space to rebuild its mirrors. */
+    @Internal public static final String NO_SPARE_CAPACITY = "no-spare-capacity";
+
+    /** At its recent rate, a device is full within a week. The subject is {@code server:path}. */
+    @Internal public static final String DEVICE_FILLING = "device-filling";
 }

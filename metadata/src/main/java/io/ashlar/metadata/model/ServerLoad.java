@@ -21,6 +21,7 @@ import java.util.Optional;
  *     own copy of the report, so they are never encoded
  * @param sizes the space of all its mirrors. It is never sent: the leader adds it from the server's
  *     size reports
+ * @param growth the rate at which each of its devices fills, where it is known
  */
 @Internal
 public record ServerLoad(
@@ -31,7 +32,8 @@ public record ServerLoad(
         SpaceDemand demand,
         Optional<MirrorCheck> check,
         List<StalledCopy> stalled,
-        Optional<KnownSizes> sizes) {
+        Optional<KnownSizes> sizes,
+        List<DeviceGrowth> growth) {
 
     /** The maximum number of mirrors in a report, which bounds the size of a heartbeat. */
     public static final int MAX_MIRRORS = 256;
@@ -62,6 +64,7 @@ public record ServerLoad(
         mirrors = List.copyOf(mirrors);
         unreadable = List.copyOf(unreadable);
         stalled = List.copyOf(stalled);
+        growth = List.copyOf(growth);
     }
 
     /** Creates a load without a demand for space. */
@@ -78,48 +81,77 @@ public record ServerLoad(
                 SpaceDemand.NONE,
                 Optional.empty(),
                 List.of(),
-                Optional.empty());
+                Optional.empty(),
+                List.of());
     }
 
     /** Returns a copy with these latencies. */
     public ServerLoad withDevices(List<DeviceLatency> next) {
-        return new ServerLoad(next, mirrors, copying, unreadable, demand, check, stalled, sizes);
+        return new ServerLoad(
+                next, mirrors, copying, unreadable, demand, check, stalled, sizes, growth);
     }
 
     /** Returns a copy with these mirror sizes. */
     public ServerLoad withMirrors(List<MirrorSize> next) {
-        return new ServerLoad(devices, next, copying, unreadable, demand, check, stalled, sizes);
+        return new ServerLoad(
+                devices, next, copying, unreadable, demand, check, stalled, sizes, growth);
     }
 
     /** Returns a copy with this copy activity. */
     public ServerLoad withCopying(boolean next) {
-        return new ServerLoad(devices, mirrors, next, unreadable, demand, check, stalled, sizes);
+        return new ServerLoad(
+                devices, mirrors, next, unreadable, demand, check, stalled, sizes, growth);
     }
 
     /** Returns a copy with these unreadable ranges. */
     public ServerLoad withUnreadable(List<UnreadableRange> next) {
-        return new ServerLoad(devices, mirrors, copying, next, demand, check, stalled, sizes);
+        return new ServerLoad(
+                devices, mirrors, copying, next, demand, check, stalled, sizes, growth);
     }
 
     /** Returns a copy with this demand for space. */
     public ServerLoad withDemand(SpaceDemand next) {
-        return new ServerLoad(devices, mirrors, copying, unreadable, next, check, stalled, sizes);
+        return new ServerLoad(
+                devices, mirrors, copying, unreadable, next, check, stalled, sizes, growth);
     }
 
     /** Returns a copy with this check. */
     public ServerLoad withCheck(MirrorCheck next) {
         return new ServerLoad(
-                devices, mirrors, copying, unreadable, demand, Optional.of(next), stalled, sizes);
+                devices,
+                mirrors,
+                copying,
+                unreadable,
+                demand,
+                Optional.of(next),
+                stalled,
+                sizes,
+                growth);
     }
 
     /** Returns a copy with these stalled copies. */
     public ServerLoad withStalled(List<StalledCopy> next) {
-        return new ServerLoad(devices, mirrors, copying, unreadable, demand, check, next, sizes);
+        return new ServerLoad(
+                devices, mirrors, copying, unreadable, demand, check, next, sizes, growth);
     }
 
     /** Returns a copy with these sizes. */
     public ServerLoad withSizes(KnownSizes next) {
         return new ServerLoad(
-                devices, mirrors, copying, unreadable, demand, check, stalled, Optional.of(next));
+                devices,
+                mirrors,
+                copying,
+                unreadable,
+                demand,
+                check,
+                stalled,
+                Optional.of(next),
+                growth);
+    }
+
+    /** Returns a copy with these rates. */
+    public ServerLoad withGrowth(List<DeviceGrowth> next) {
+        return new ServerLoad(
+                devices, mirrors, copying, unreadable, demand, check, stalled, sizes, next);
     }
 }

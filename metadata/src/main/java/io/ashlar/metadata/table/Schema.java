@@ -8,6 +8,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.BackupRow;
+import io.ashlar.metadata.model.CertificateRow;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.EndedSnapshot;
@@ -359,6 +360,14 @@ public final class Schema {
                     KeyFormat.VOLUME,
                     KeyFormat.NUMBER.layout(),
                     StorageFormat.REWRITES);
+
+    /** The certificates that expire soon, by daemon. Earlier releases may ignore them. */
+    public static final TableSpec<String, CertificateRow> CERTIFICATES =
+            declare(
+                    "certificates",
+                    KeyFormat.TEXT,
+                    message(CertificateRow.class),
+                    StorageFormat.ORIGINAL);
 
     private Schema() {}
 

@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog;
 import static io.ashlar.metadata.catalog.Cluster.device;
 import static io.ashlar.metadata.catalog.Cluster.server;
 
+import io.ashlar.common.config.CertificateExpiry;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
@@ -11,6 +12,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClusterSettings;
+import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.ExtentRow;
@@ -197,6 +199,9 @@ final class PairCommands {
                         new BackupRow(cluster.db, cluster.source.id(), now, "/store", "b"), 0, 0),
                 new Command.RegisterRunner(2, "second"),
                 new Command.RemoveRunner(PairCluster.RUNNER, true),
+                new Command.ReportCertificates(
+                        new DaemonName(DaemonName.Kind.RUNNER, "second"),
+                        List.of(new CertificateExpiry("/cert.pem", false, now))),
                 new Command.ReleaseHold(ID));
         cluster.tables.holds().rows().forEach(row -> add(new Command.ReleaseHold(row.id())));
     }

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.codec;
 
+import io.ashlar.common.config.CertificateExpiry;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.crypt.MasterId;
@@ -24,10 +25,12 @@ import io.ashlar.metadata.event.LeaseBasis;
 import io.ashlar.metadata.event.MemberEvent;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.BackupTask;
+import io.ashlar.metadata.model.CertificateRow;
 import io.ashlar.metadata.model.ClassUsage;
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.Counters;
+import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.DeviceMirror;
@@ -248,6 +251,12 @@ public final class Samples {
                             List.of(4096L, 0L),
                             "stopped"),
                     1_795_000_000_000L);
+
+    private static final CertificateRow CERTIFICATES =
+            new CertificateRow(
+                    new DaemonName(DaemonName.Kind.SERVER, "s1"),
+                    List.of(new CertificateExpiry("/tls/ca.pem", true, 1_795_000_000_000L)),
+                    1_794_000_000_000L);
 
     private static final HoldRow HOLD =
             new HoldRow(
@@ -487,7 +496,9 @@ public final class Samples {
                 new Event.VolumePublished(
                         VOLUME,
                         NumberedSubsystems.with(new Publications(2, List.of()), "nqn.host", true)),
-                new Event.TokenCreated(TOKEN.withStorage(STORAGE)));
+                new Event.TokenCreated(TOKEN.withStorage(STORAGE)),
+                new Event.CertificatesReported(
+                        CERTIFICATES, List.of(new DaemonName(DaemonName.Kind.API, "a:1"))));
     }
 
     static List<Command> commands() {
@@ -614,7 +625,8 @@ public final class Samples {
                 new Command.CreateLimitedToken(
                         new Command.CreateToken(
                                 "ci", "ab", Role.VOLUMES, "ci-", QUOTA, Duration.ofDays(90)),
-                        STORAGE));
+                        STORAGE),
+                new Command.ReportCertificates(CERTIFICATES.daemon(), CERTIFICATES.certificates()));
     }
 
     private static final ServerReport REPORT =
@@ -1146,6 +1158,7 @@ public final class Samples {
         tables.table(Schema.REWRITES).put(VOLUME, REWRITE);
         tables.table(Schema.HOLDS).put(HOLD.id(), HOLD);
         tables.table(Schema.REWRITE_CHANGES).put(VOLUME, 2L);
+        tables.table(Schema.CERTIFICATES).put(CERTIFICATES.daemon().key(), CERTIFICATES);
         tables.putNewsRange(new NewsRange(1, 2, 3));
         tables.putTally(new Tally(4, 5, 6));
         tables.putCluster(ClusterRow.UNFORMED);

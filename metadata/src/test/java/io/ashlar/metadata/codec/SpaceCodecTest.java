@@ -8,6 +8,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.DeviceGrowth;
 import io.ashlar.metadata.model.MirrorReservation;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
@@ -63,5 +64,17 @@ class SpaceCodecTest {
 
         assertEquals(golden, HEX.formatHex(ReplyCodec.toBytes(reply)));
         assertEquals(reply, ReplyCodec.fromBytes(ByteBuffer.wrap(HEX.parseHex(golden))));
+    }
+
+    @Test
+    void aRateOfGrowthKeepsItsBytes() throws IOException {
+        ServerReport report =
+                ServerReport.NONE.withLoad(
+                        ServerLoad.NONE.withGrowth(
+                                List.of(new DeviceGrowth(new DeviceId(new UUID(1, 2)), 5))));
+        String golden = "2219920316" + "0a12090100000000000000110200000000000000" + "1005";
+        assertEquals(golden, HEX.formatHex(ReportCodec.encode(report).toByteArray()));
+        assertEquals(
+                report, ReportCodec.decode(Requests.ServerReport.parseFrom(HEX.parseHex(golden))));
     }
 }

@@ -7,13 +7,17 @@ import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.ops.action.StoreLocation;
 import io.ashlar.ops.api.ApiServer;
 import io.ashlar.ops.api.resource.ApiSettings;
 import io.ashlar.ops.backup.BackupKey;
 import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.daemon.CertificateReporter;
 import io.ashlar.ops.daemon.HangupSignal;
 import io.ashlar.ops.daemon.Scraped;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -110,7 +114,24 @@ final class ApiCommand implements Runnable {
         Scraped endpoint = new Scraped(metrics);
         ApiServer api =
                 ApiServer.start(listen.orElseThrow(), https, settings, session.group(), tls);
-        endpoint.serve("API on " + api.url(), readyFile, api, api::exportMetrics);
+        CertificateReporter.during(
+                new DaemonName(DaemonName.Kind.API, instanceName(api)),
+                session.group(),
+                tls,
+                https,
+                () -> endpoint.serve("API on " + api.url(), readyFile, api, api::exportMetrics));
+    }
+
+    /**
+     * Instances on different machines may have the same URL, such as that of a loopback address.
+     */
+    private static String instanceName(ApiServer api) {
+        try {
+            return Files.readString(RunnerCommand.HOST_NAME).strip()
+                    + api.url().substring(api.url().lastIndexOf(':'));
+        } catch (IOException e) {
+            return api.url();
+        }
     }
 
     private Map<String, String> namedStores() {

@@ -3,6 +3,7 @@ package io.ashlar.ops.cli;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.raft.AddressChange;
 import io.ashlar.metadata.raft.Membership;
@@ -13,6 +14,7 @@ import io.ashlar.metadata.raft.SurvivingPeer;
 import io.ashlar.ops.action.TableFiles;
 import io.ashlar.ops.cli.config.PeerList;
 import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.daemon.CertificateReporter;
 import io.ashlar.ops.daemon.HangupSignal;
 import io.ashlar.ops.daemon.MetadataProcess;
 import io.ashlar.ops.daemon.Preloading;
@@ -97,12 +99,18 @@ final class MetadataCommand implements Runnable {
         Scraped endpoint = new Scraped(metrics);
         MetadataProcess process =
                 endpoint.start("opening its log", () -> MetadataProcess.start(config));
-        endpoint.serve(
-                "metadata peer " + config.id() + " on " + process.address(),
-                readyFile,
-                process,
-                process::exportMetrics,
-                process.readiness());
+        CertificateReporter.during(
+                new DaemonName(DaemonName.Kind.METADATA, config.id()),
+                config.peers().stream().map(PeerAddress::address).toList(),
+                config.tls(),
+                Optional.empty(),
+                () ->
+                        endpoint.serve(
+                                "metadata peer " + config.id() + " on " + process.address(),
+                                readyFile,
+                                process,
+                                process::exportMetrics,
+                                process.readiness()));
     }
 
     private PeerConfig config() {

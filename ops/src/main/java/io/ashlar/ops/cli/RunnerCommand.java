@@ -5,7 +5,9 @@ import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.daemon.CertificateReporter;
 import io.ashlar.ops.daemon.HangupSignal;
 import io.ashlar.ops.daemon.Scraped;
 import io.ashlar.ops.runner.Runner;
@@ -24,7 +26,7 @@ import picocli.CommandLine.Option;
             "Each runner needs the stores, key files and S3 credentials of all schedules."
         })
 final class RunnerCommand implements Runnable {
-    private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
+    static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
     private final Session session;
 
@@ -66,7 +68,12 @@ final class RunnerCommand implements Runnable {
             Thread.currentThread().interrupt();
             return;
         }
-        endpoint.serve("runner " + chosen, readyFile, runner, runner::exportMetrics);
+        CertificateReporter.during(
+                new DaemonName(DaemonName.Kind.RUNNER, chosen),
+                session.namedGroup(),
+                tls,
+                Optional.empty(),
+                () -> endpoint.serve("runner " + chosen, readyFile, runner, runner::exportMetrics));
     }
 
     private static String hostName() {

@@ -19,8 +19,10 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.DrainServer;
 import io.ashlar.metadata.api.Command.RemoveServer;
 import io.ashlar.metadata.api.Query.ListServers;
+import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.daemon.CertificateReporter;
 import io.ashlar.ops.daemon.DeviceOption;
 import io.ashlar.ops.daemon.HangupSignal;
 import io.ashlar.ops.daemon.Preloading;
@@ -252,16 +254,22 @@ final class ServerCommand implements Runnable {
                         "not registered with the metadata group yet",
                         () -> ServerProcess.start(config, session.namedGroup()));
         var _ = process.replaced().thenRun(() -> System.exit(1));
-        endpoint.serve(
-                "server "
-                        + name
-                        + " on nbd://"
-                        + process.nbd()
-                        + process.nvme().map(at -> " and NVMe " + at).orElse(""),
-                readyFile,
-                process,
-                process::exportMetrics,
-                process.readiness());
+        CertificateReporter.during(
+                new DaemonName(DaemonName.Kind.SERVER, config.server().name()),
+                session.namedGroup(),
+                config.security().tls(),
+                Optional.empty(),
+                () ->
+                        endpoint.serve(
+                                "server "
+                                        + name
+                                        + " on nbd://"
+                                        + process.nbd()
+                                        + process.nvme().map(at -> " and NVMe " + at).orElse(""),
+                                readyFile,
+                                process,
+                                process::exportMetrics,
+                                process.readiness()));
     }
 
     private ServerConfig config() {

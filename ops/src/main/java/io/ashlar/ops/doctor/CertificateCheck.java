@@ -1,5 +1,6 @@
 package io.ashlar.ops.doctor;
 
+import io.ashlar.common.config.CertificateExpiry;
 import io.ashlar.ops.report.Warning;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,16 +10,12 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Warns of TLS certificates that have expired or expire within 30 days. */
 public final class CertificateCheck {
-
-    /** How long before expiry to warn. It leaves enough time to have new certificates signed. */
-    private static final Duration SOON = Duration.ofDays(30);
 
     private CertificateCheck() {}
 
@@ -34,7 +31,7 @@ public final class CertificateCheck {
                 for (Certificate one :
                         CertificateFactory.getInstance("X.509").generateCertificates(in)) {
                     Instant end = ((X509Certificate) one).getNotAfter().toInstant();
-                    if (end.isBefore(now.plus(SOON))) {
+                    if (end.isBefore(now.plus(CertificateExpiry.NOTICE))) {
                         found.add(warning(file, end, now));
                     }
                 }

@@ -119,7 +119,7 @@ public final class ServerDiagnosis {
                     cluster.inMaintenance(server)
                             ? downForMaintenance(
                                     server, Urgency.NOTICE, "it is down for maintenance")
-                            : gone(mirrors);
+                            : withKnownCause(gone(mirrors), server, cluster);
             return Optional.of(down.since(since(new Cause.ServerGone(server))));
         }
         return cluster.draining(server)
@@ -149,6 +149,22 @@ public final class ServerDiagnosis {
                                 + " of downtime, its mirrors are rebuilt on other servers that have"
                                 + " space.",
                         "Restart it. Only the blocks that changed are resynced.");
+    }
+
+    /** Names an expired certificate as the cause in the finding for a server that is down. */
+    static Finding withKnownCause(Finding down, ServerId server, ClusterTables cluster) {
+        return cluster.problems().stream()
+                .filter(problem -> problem.kind().equals(Problem.CERTIFICATE_EXPIRED))
+                .filter(problem -> problem.subject().equals(server.name()))
+                .findAny()
+                .map(problem ->
+                        new Finding(
+                                down.urgency(),
+                                down.what(),
+                                problem.message(),
+                                down.doing(),
+                                ("Replace the certificate first. " + down.todo()).strip()))
+                .orElse(down);
     }
 
     /** The finding for a server that is down in maintenance mode, or for a mirror on it. */

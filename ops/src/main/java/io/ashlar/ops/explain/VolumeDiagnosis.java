@@ -302,14 +302,17 @@ public final class VolumeDiagnosis {
                     ServerDiagnosis.downForMaintenance(
                             server, extents.worst, missing(server, stopped) + where);
             case Cause.ServerGone(ServerId server) ->
-                    new Finding(
-                            extents.worst,
-                            missing(server, stopped) + where,
-                            server
-                                    + " sends no heartbeats: its process, machine or network is"
-                                    + " down or frozen",
-                            stopped ? waits() : replaced(server),
-                            restartAdvice(server, stopped));
+                    ServerDiagnosis.withKnownCause(
+                            new Finding(
+                                    extents.worst,
+                                    missing(server, stopped) + where,
+                                    server
+                                            + " sends no heartbeats: its process, machine or network is"
+                                            + " down or frozen",
+                                    stopped ? waits() : replaced(server),
+                                    restartAdvice(server, stopped)),
+                            server,
+                            cluster);
             case Cause.DeviceFailed(ServerId server, var device) ->
                     new Finding(
                             extents.worst,

@@ -63,7 +63,7 @@ class CatalogCommandsTest {
             train: CreateVolume
             token create: CreateToken
             token revoke: RevokeToken
-            runner: RegisterRunner RemoveRunner RecordBackup EndJob
+            runner: RegisterRunner RemoveRunner RecordBackup EndJob ReportCertificates
             api: OnBehalf RecordRequest StartOperation UpdateOperation
             csi: CreateVolume CloneSnapshot GrowVolume ConfigureVolume DeleteVolume PublishVolume UnpublishVolume PlanSnapshots DeleteSnapshot
             """;

@@ -11,6 +11,8 @@ import java.util.List;
 /** Creates certificates for a cluster and its clients with openssl. */
 final class Certificates {
 
+    private static final int DAYS = 365;
+
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
     private final Path root;
@@ -30,7 +32,12 @@ final class Certificates {
 
     /** Replaces the daemons' key and certificate with new ones. */
     void renew() {
-        signed(daemons(), "", "ca", "daemon");
+        renew(DAYS);
+    }
+
+    /** The same, with a certificate that is valid for this many days. */
+    void renew(int days) {
+        signed(daemons(), "", "ca", "daemon", days);
     }
 
     /** Returns the directory to pass to {@code --tls}. */
@@ -41,7 +48,7 @@ final class Certificates {
     /** Creates the certificate directory of a libnbd client that authenticates with this name. */
     Path client(String name) {
         Path home = directory(name);
-        signed(home, "client-", "client-ca", name);
+        signed(home, "client-", "client-ca", name, DAYS);
         copy(daemons().resolve("ca.pem"), home.resolve("ca-cert.pem"));
         return home;
     }
@@ -63,14 +70,15 @@ final class Certificates {
     }
 
     private void authority(Path home, String name, String common) {
-        openssl(home.resolve(name + ".key"), home.resolve(name + ".pem"), common, List.of());
+        openssl(home.resolve(name + ".key"), home.resolve(name + ".pem"), common, DAYS, List.of());
     }
 
-    private void signed(Path home, String prefix, String authority, String common) {
+    private void signed(Path home, String prefix, String authority, String common, int days) {
         openssl(
                 home.resolve(prefix + "key.pem"),
                 home.resolve(prefix + "cert.pem"),
                 common,
+                days,
                 List.of(
                         "-CA",
                         daemons().resolve(authority + ".pem").toString(),
@@ -82,7 +90,8 @@ final class Certificates {
                         "subjectAltName=IP:127.0.0.1"));
     }
 
-    private static void openssl(Path key, Path certificate, String common, List<String> more) {
+    private static void openssl(
+            Path key, Path certificate, String common, int days, List<String> more) {
         List<String> command =
                 new ArrayList<>(
                         List.of(
@@ -95,7 +104,7 @@ final class Certificates {
                                 "ec_paramgen_curve:P-256",
                                 "-nodes",
                                 "-days",
-                                "2",
+                                Integer.toString(days),
                                 "-subj",
                                 "/CN=" + common,
                                 "-keyout",

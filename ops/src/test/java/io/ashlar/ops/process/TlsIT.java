@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,6 +76,11 @@ class TlsIT {
                     cluster.ashlarFails("status").contains("does not answer"),
                     "the metadata group answers a client without a certificate");
 
+            // Three servers and three metadata peers report the certificate that they use.
+            certificates.renew(2);
+            cluster.hangUp("SIGHUP: now in use: the certificate");
+            awaitExpiring(cluster, tls, 6);
+
             // Renew the certificates and change the access rules without restarting any process.
             certificates.renew();
             Files.writeString(rules, "reader own-* rw\n");
@@ -82,7 +88,21 @@ class TlsIT {
             Program.run(LIMIT, "nbdcopy", image.toString(), uri(cluster, 1, "own-1", reader));
             refused(image, uri(cluster, 1, "own-1", owner), "");
             cluster.ashlar("--tls", tls, "volume", "delete", "other");
+            awaitExpiring(cluster, tls, 0);
         }
+    }
+
+    private static void awaitExpiring(LocalCluster cluster, String tls, int daemons) {
+        Await.until(
+                daemons + " certificates expire soon",
+                LIMIT,
+                () ->
+                        LocalCluster.json(
+                                        cluster.ashlar(
+                                                "--tls", tls, "server", "list", "-o", "json"))
+                                .get("problems")
+                                .findValuesAsText("kind"),
+                kinds -> Collections.frequency(kinds, "certificate-expiring") == daemons);
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.ashlar.common.metrics.Latency;
 import io.ashlar.dataplane.server.device.ScrubMetrics;
 import io.ashlar.dataplane.store.log.DeviceUse;
 import io.ashlar.dataplane.store.log.LogStore;
+import io.ashlar.metadata.model.DeviceGrowth;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import java.nio.file.Path;
@@ -49,6 +50,7 @@ public final class DeviceMonitor {
     private final LogStore store;
     private final Path directory;
     private final ScrubMetrics scrub;
+    private final FillRate fillRate = new FillRate();
     private volatile @Nullable DeviceUse last;
     private volatile Map<MirrorId, Long> mirrorSizes = Map.of();
     private volatile long asked;
@@ -84,6 +86,9 @@ public final class DeviceMonitor {
             });
         }
         polls++;
+        Optional.ofNullable(last)
+                .ifPresent(use ->
+                        fillRate.add(System.nanoTime(), use.liveBytes(), store.copiedPages()));
         if (slow) {
             store.probe();
         }
@@ -123,6 +128,13 @@ public final class DeviceMonitor {
         return MirrorSample.of(mirrorSizes, most, polls / POLLS_PER_SAMPLE);
     }
 
+    /** Returns the rate at which the device fills, or empty without enough history. Thread-safe. */
+    Optional<DeviceGrowth> growth() {
+        return fillRate.bytesPerDay(store.roomBytes()).stream()
+                .mapToObj(rate -> new DeviceGrowth(store.device(), rate))
+                .findAny();
+    }
+
     /** Returns the device's metrics. Thread-safe. */
     DeviceReading reading() {
         DeviceUse use = Optional.ofNullable(last).orElseGet(this::unknown);
@@ -139,7 +151,8 @@ public final class DeviceMonitor {
                 slow,
                 silent > UNRESPONSIVE_NANOS ? silent / 1e9 : 0,
                 scrub.ageSeconds(System.currentTimeMillis()),
-                scrub.badBlocks());
+                scrub.badBlocks(),
+                growth().map(rate -> rate.daysUntilFull(store.roomBytes())).orElse(Double.NaN));
     }
 
     private DeviceUse unknown() {

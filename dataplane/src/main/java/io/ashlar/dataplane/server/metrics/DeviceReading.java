@@ -19,4 +19,6 @@ record DeviceReading(
                 double silentSeconds,
         @Meaning("Time since the last complete scrub ended; NaN if none has.")
                 double scrubAgeSeconds,
-        @Meaning("Bad blocks found by scrubbing.") long scrubBadBlocks) {}
+        @Meaning("Bad blocks found by scrubbing.") long scrubBadBlocks,
+        @Meaning("Days until it is full at its recent rate; NaN without enough history.")
+                double daysUntilFull) {}

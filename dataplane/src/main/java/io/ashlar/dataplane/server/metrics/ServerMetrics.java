@@ -9,6 +9,7 @@ import io.ashlar.dataplane.shard.LoopReading;
 import io.ashlar.dataplane.shard.PeerReading;
 import io.ashlar.dataplane.shard.Shard;
 import io.ashlar.dataplane.shard.ShardReading;
+import io.ashlar.metadata.model.DeviceGrowth;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.UnreadableRange;
@@ -73,6 +74,11 @@ public final class ServerMetrics {
     /** Returns the used and free space of each device. */
     public List<ServerReport.DeviceSpace> space() {
         return devices.stream().flatMap(device -> device.space().stream()).toList();
+    }
+
+    /** Returns the rate at which each device fills, where it is known. */
+    public List<DeviceGrowth> growth() {
+        return devices.stream().flatMap(device -> device.growth().stream()).toList();
     }
 
     /** Returns the latency of each device that has completed a request since the previous call. */

@@ -7,6 +7,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.store.DeviceStore;
 import io.ashlar.dataplane.store.Lender;
 import io.ashlar.dataplane.store.StoreAnswer;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 
@@ -31,6 +33,8 @@ import java.util.function.ObjIntConsumer;
  * The log-structured {@link DeviceStore}, in a directory that {@link DeviceFormat} has formatted.
  */
 public final class LogStore implements DeviceStore {
+
+    private final AtomicLong copiedPages = new AtomicLong();
 
     private final DeviceThread thread;
 
@@ -184,6 +188,7 @@ public final class LogStore implements DeviceStore {
 
     @Override
     public void submit(MirrorId mirror, StoreRequest request, Consumer<StoreAnswer> reply) {
+        count(request);
         thread.submit(mirror, request, reply);
         unplug();
     }
@@ -191,7 +196,20 @@ public final class LogStore implements DeviceStore {
     @Override
     public void submitPlugged(
             MirrorId mirror, StoreRequest request, Executor at, Consumer<StoreAnswer> reply) {
+        count(request);
         thread.submit(mirror, request, thread.deliverOn(at, reply));
+    }
+
+    private void count(StoreRequest request) {
+        if (request instanceof StoreRequest.Append(JournalRecord.CopyPage _)) {
+            copiedPages.incrementAndGet();
+        }
+    }
+
+    /** Returns how many pages resyncs and moves have sent to the device since it was opened. */
+    @Internal
+    public long copiedPages() {
+        return copiedPages.get();
     }
 
     @Override

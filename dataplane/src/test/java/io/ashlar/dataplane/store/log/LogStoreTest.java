@@ -143,6 +143,7 @@ class LogStoreTest {
                         new byte[] {PageImage.HOLE, PageImage.DATA, PageImage.ZERO},
                         payload(2, 1));
         client.done(M1, append(new JournalRecord.CopyPage(image)));
+        assertEquals(1, store.copiedPages());
         StoredMirror mirror = reopen();
         stale.remove(range(300, 3));
         assertEquals(new Position(2, 50), mirror.last());

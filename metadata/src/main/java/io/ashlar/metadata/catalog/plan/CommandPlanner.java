@@ -131,6 +131,7 @@ public final class CommandPlanner {
             case Command.EndRewrite c -> RewritePlans.end(tables, c);
             case Command.HoldSnapshot c -> HoldPlans.hold(tables, leader, c);
             case Command.ReleaseHold c -> HoldPlans.release(tables, c);
+            case Command.ReportCertificates c -> CertificatePlans.report(tables, leader, c);
             case Command.SwitchBalancer c -> MovePlans.switchBalancer(tables, c);
             case Command.Configure c ->
                     tables.cluster().settings().equals(c.settings())

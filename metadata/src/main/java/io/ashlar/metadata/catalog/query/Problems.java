@@ -150,7 +150,7 @@ public final class Problems {
         return problems;
     }
 
-    private static String utc(long millis) {
+    static String utc(long millis) {
         LocalDateTime time = LocalDateTime.ofEpochSecond(millis / 1000, 0, ZoneOffset.UTC);
         return DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(time) + "Z";
     }
@@ -213,6 +213,10 @@ public final class Problems {
             }
         }
         problems.addAll(JobLists.problems(tables, leader.nowMillis()));
+        problems.addAll(CertificateProblems.find(tables, leader));
+        problems.addAll(TokenExpiry.find(tables, leader.clockMillis()));
+        problems.addAll(FillingDevices.find(tables, leader));
+        problems.addAll(SpareCapacity.find(tables, leader));
         return problems;
     }
 

@@ -64,6 +64,7 @@ public final class PeerMetrics implements Export {
     private final Instances<ClusterSample> clusters;
     private final Instances<ServerSample> servers;
     private final Instances<BackupSample> backups;
+    private final Instances<TokenSample> tokens;
     private final Instances<ProblemSample> problems;
     private final CountDownLatch closed = new CountDownLatch(1);
     private Optional<State> shown = Optional.empty();
@@ -85,6 +86,7 @@ public final class PeerMetrics implements Export {
         this.clusters = new Instances<>(metrics, "cluster", ClusterSample.class);
         this.servers = new Instances<>(metrics, "server", ServerSample.class);
         this.backups = new Instances<>(metrics, "backup", BackupSample.class);
+        this.tokens = new Instances<>(metrics, "token", TokenSample.class);
         this.problems = new Instances<>(metrics, "problem", ProblemSample.class);
         Thread.ofPlatform().daemon().name(peer + "-metrics").start(this::run);
     }
@@ -138,6 +140,7 @@ public final class PeerMetrics implements Export {
             clusters.update(
                     state.leading ? Map.of("cluster", tables.read(ClusterSample::of)) : Map.of());
             servers.update(state.leading ? tables.read(ServerSample::of) : Map.of());
+            tokens.update(state.leading ? tables.read(TokenSample::of) : Map.of());
             long now = System.currentTimeMillis();
             backups.update(
                     state.leading ? tables.read(view -> BackupSample.of(view, now)) : Map.of());

@@ -1,0 +1,228 @@
+package io.ashlar.ops.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.config.CertificateExpiry;
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.Catalog;
+import io.ashlar.metadata.model.DaemonName;
+import io.ashlar.metadata.model.DeviceGrowth;
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ServerLoad;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.metadata.table.Schema;
+import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.explain.ClusterTables;
+import io.ashlar.ops.explain.Explanation;
+import io.ashlar.ops.explain.ServerDiagnosis;
+import io.ashlar.ops.explain.VolumeDiagnosis;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the warnings before an outage, and their advice, against an in-memory metadata group. */
+class WarningsCliTest {
+
+    private static final long GIB = 1L << 30;
+    private static final long DAY = Duration.ofDays(1).toMillis();
+    private static final ServerId SERVER = new ServerId("s1");
+    private static final DeviceId DEVICE = new DeviceId(new UUID(4, 1));
+    private static final ServerReport ABLE =
+            ServerReport.NONE.withAbilities(ServerReport.ABILITIES);
+
+    private long now = 1_800_000_000_000L;
+    private final Catalog catalog =
+            new Catalog(new ClusterId(new UUID(1, 2)), Duration.ofSeconds(2), () -> now);
+
+    @BeforeEach
+    void oneServer() {
+        catalog.submit(
+                new Command.RegisterServer(
+                        SERVER,
+                        new UUID(3, 1),
+                        7,
+                        "zone",
+                        new HostPort("127.0.0.1", 7001),
+                        new HostPort("127.0.0.1", 8001),
+                        List.of(new Command.OfferedDevice(DEVICE, "/disk", 1000 * GIB))));
+        catalog.ask(new Query.Heartbeat(SERVER, 7, ABLE));
+    }
+
+    private void succeeds(String line) {
+        StringWriter printed = new StringWriter();
+        String[] words = line.split(" ");
+        int code =
+                Ashlar.commandLine(
+                                (_, _) -> catalog,
+                                Map.of(Session.GROUP_VARIABLE, "127.0.0.1:6001"),
+                                new PrintWriter(printed, true),
+                                new PrintWriter(printed, true),
+                                words)
+                        .execute(words);
+        assertEquals(0, code, printed::toString);
+    }
+
+    private List<Problem> problems() {
+        return ((Answer.Servers) catalog.ask(new Query.ListServers(true))).problems();
+    }
+
+    private List<String> kinds() {
+        return problems().stream().map(Problem::kind).toList();
+    }
+
+    private static List<String> advice(Problem problem) {
+        return Pattern.compile("'ashlar ([^']+)'")
+                .matcher(problem.message())
+                .results()
+                .map(found -> found.group(1))
+                .toList();
+    }
+
+    private void report(DaemonName.Kind kind, String name, boolean authority, long days) {
+        CertificateExpiry expiry =
+                new CertificateExpiry("/tls/file.pem", authority, now + days * DAY);
+        assertEquals(
+                new Answer.Done(),
+                catalog.submit(
+                        new Command.ReportCertificates(
+                                new DaemonName(kind, name), List.of(expiry))));
+    }
+
+    @Test
+    void theAdviceReplacesAnExpiringTokenWithAnEqualOne() {
+        succeeds(
+                "token create ci --role volumes --prefix ci- --quota-bytes 4097MiB --quota-volumes 3");
+        TokenRow old = catalog.tables().tokens().rows().getFirst();
+        now += 75 * DAY;
+        assertEquals(List.of(), kinds());
+        now += 2 * DAY;
+        assertEquals(List.of(Problem.TOKEN_EXPIRING), kinds());
+
+        advice(problems().getFirst()).forEach(this::succeeds);
+
+        assertEquals(List.of(), kinds());
+        TokenRow next = catalog.tables().tokens().rows().getFirst();
+        assertEquals(
+                List.of("ci-2", old.role(), old.prefix(), old.quota(), now + 90 * DAY),
+                List.of(
+                        next.name(),
+                        next.role(),
+                        next.prefix(),
+                        next.quota(),
+                        next.expiresAtMillis()));
+    }
+
+    @Test
+    void aTokenCausesAWarningOnlyIfItIsLongLivedAndNearItsExpiry() {
+        succeeds("token create hour --role viewer --expires 1h");
+        succeeds("token create week --role viewer --expires 7d");
+        succeeds("token create long --role viewer --expires 12d");
+        for (int day = 0; day < 25; day++, now += DAY) {
+            assertEquals(
+                    day > 9 && day < 19 ? List.of("long") : List.of(),
+                    problems().stream().map(Problem::subject).toList(),
+                    "day " + day);
+        }
+    }
+
+    @Test
+    void anExpiredCertificateIsTheCauseOfAServerThatIsDown() {
+        succeeds("volume create db --size 1GiB --mirrors 1");
+        report(DaemonName.Kind.SERVER, "s1", false, 1);
+        assertEquals(List.of(Problem.CERTIFICATE_EXPIRING), kinds());
+        catalog.submit(new Command.ExpireServer(SERVER, 7));
+        now += 10 * DAY;
+
+        ClusterTables cluster =
+                ClusterTables.of(
+                        (Answer.Servers) catalog.ask(new Query.ListServers(true)),
+                        catalog.tables().cluster().settings());
+        VolumeView db = ((Answer.Volume) catalog.ask(new Query.ShowVolume("db"))).view();
+        for (Explanation explanation :
+                List.of(
+                        ServerDiagnosis.of(SERVER, cluster, List.of(db)),
+                        VolumeDiagnosis.of(db, cluster))) {
+            String text = explanation.toString();
+            assertTrue(
+                    text.contains(
+                            "the certificate /tls/file.pem of server 's1' expired at 2027-01-16T08:00:00Z"),
+                    text);
+            assertFalse(text.contains("network"), text);
+        }
+
+        catalog.submit(new Command.ReturnServer(SERVER, 7));
+        report(DaemonName.Kind.SERVER, "s1", false, 365);
+        assertEquals(List.of(), kinds());
+    }
+
+    @Test
+    void aSharedAuthorityIsOneProblemUntilEachDaemonHasReloaded() {
+        report(DaemonName.Kind.SERVER, "s1", true, 29);
+        report(DaemonName.Kind.RUNNER, "s1", true, 29);
+        assertEquals(List.of(Problem.CERTIFICATE_EXPIRING), kinds());
+        report(DaemonName.Kind.SERVER, "s1", true, 31);
+        assertTrue(problems().getFirst().message().endsWith("(runner 's1')"), problems()::toString);
+        report(DaemonName.Kind.RUNNER, "s1", true, 31);
+        assertEquals(List.of(), kinds());
+    }
+
+    @Test
+    void aStoppedDaemonIsForgottenSoonUnlessAnExpiryHasCutItOff() {
+        report(DaemonName.Kind.API, "stopped", false, 5);
+        report(DaemonName.Kind.RUNNER, "cut-off", false, 0);
+        report(DaemonName.Kind.SERVER, "removed", false, 0);
+        now += DAY / 2;
+        assertEquals(
+                List.of("ashlar-runner:cut-off"),
+                problems().stream().map(Problem::subject).toList());
+        now += DAY;
+        report(DaemonName.Kind.API, "new", false, 5);
+        assertEquals(1, catalog.tables().table(Schema.CERTIFICATES).rows().size());
+    }
+
+    private void heartbeat(long freeBytes, List<DeviceGrowth> growth) {
+        ServerReport report =
+                new ServerReport(
+                        "",
+                        List.of(),
+                        List.of(
+                                new ServerReport.DeviceSpace(
+                                        DEVICE, 1000 * GIB - freeBytes, freeBytes)));
+        catalog.ask(
+                new Query.Heartbeat(
+                        SERVER, 7, report.withLoad(ServerLoad.NONE.withGrowth(growth))));
+    }
+
+    @Test
+    void freeingTheAdvisedSpaceEndsTheWarningOfAFillingDevice() {
+        heartbeat(250 * GIB, List.of());
+        assertEquals(List.of(), kinds());
+        List<DeviceGrowth> growth = List.of(new DeviceGrowth(DEVICE, 100 * GIB));
+        heartbeat(250 * GIB, growth);
+        String message = problems().getFirst().message();
+        Matcher advice = Pattern.compile("full in 2.5 days.*free at least (\\S+)").matcher(message);
+        assertTrue(advice.find(), message);
+
+        heartbeat(250 * GIB + ByteSize.parse(advice.group(1)).bytes(), growth);
+
+        assertEquals(List.of(), kinds());
+    }
+}
