@@ -1,9 +1,11 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.rules.FlattenRule;
+import io.ashlar.metadata.catalog.rules.KeyHolders;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.ExtentRow;
@@ -15,6 +17,7 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.Tally;
 import io.ashlar.metadata.model.VolumeExtent;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Table;
 import io.ashlar.metadata.table.Tables;
 import java.util.ArrayList;
@@ -24,8 +27,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Maintains six indexes, which let the leader of an idle cluster find that there is no work without
- * reading every row. They are derived from the other tables, and are updated in the same write.
+ * Maintains seven indexes, which let the leader of an idle cluster find that there is no work
+ * without reading every row. They are derived from the other tables, and are updated in the same
+ * write.
  *
  * <ul>
  *   <li>{@code placed}: the mirrors on each device
@@ -34,6 +38,7 @@ import java.util.TreeSet;
  *   <li>{@code heirs}: the clones of each snapshot
  *   <li>{@code published}: the volumes and snapshots of each NVMe host ({@link HostIndex})
  *   <li>{@code formerNames}: the volume that reserves each former name
+ *   <li>{@code keyUse}: the number of volumes that need each master key
  * </ul>
  */
 public final class Indexes {
@@ -59,7 +64,8 @@ public final class Indexes {
                         tables.unsettled(),
                         tables.heirs(),
                         tables.published(),
-                        tables.formerNames());
+                        tables.formerNames(),
+                        tables.table(Schema.KEY_USE));
         all.forEach(Indexes::clear);
         tables.putTally(tables.tally().withVolumes(0));
         Indexes indexes = new Indexes(tables);
@@ -85,6 +91,7 @@ public final class Indexes {
         count(before, after);
         HostIndex.volume(tables, before, after);
         indexFormerNames(before, after);
+        countKeys(before.flatMap(KeyHolders::needed), after.flatMap(KeyHolders::needed));
         replace(
                 tables.held(),
                 before.flatMap(Indexes::holderKey),
@@ -144,6 +151,23 @@ public final class Indexes {
             old.forEach(tables.formerNames()::remove);
             after.ifPresent(row ->
                     row.formerNames().forEach(name -> tables.formerNames().put(name, row.id())));
+        }
+    }
+
+    private void countKeys(Optional<MasterId> before, Optional<MasterId> after) {
+        if (!before.equals(after)) {
+            before.ifPresent(master -> countKey(master, -1));
+            after.ifPresent(master -> countKey(master, 1));
+        }
+    }
+
+    private void countKey(MasterId master, int more) {
+        Table<String, Long> index = tables.table(Schema.KEY_USE);
+        long volumes = index.get(master.toString()).orElse(0L) + more;
+        if (volumes > 0) {
+            index.put(master.toString(), volumes);
+        } else {
+            index.remove(master.toString());
         }
     }
 

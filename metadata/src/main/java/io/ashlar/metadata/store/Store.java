@@ -30,10 +30,13 @@ public final class Store implements AutoCloseable {
     private static final byte[] APPLIED_KEY = Keys.text("applied");
 
     /**
-     * The key under which the last log entry that the indexes reflect is stored. A version without
-     * indexes updates only {@link #APPLIED_KEY}.
+     * The key under which the last log entry that the indexes reflect is stored. A version that
+     * lacks one of the indexes does not update it.
      */
-    private static final byte[] INDEXED_KEY = Keys.text("indexed");
+    private static final byte[] INDEXED_KEY = Keys.text("indexed_2");
+
+    /** The same for the versions that lack the index of master keys. */
+    private static final byte[] FIRST_INDEXED_KEY = Keys.text("indexed");
 
     private final Database database;
 
@@ -129,6 +132,7 @@ public final class Store implements AutoCloseable {
                             .putLong(entry.index())
                             .array();
             bytes.put(Database.DEFAULT, APPLIED_KEY, applied);
+            bytes.put(Database.DEFAULT, FIRST_INDEXED_KEY, applied);
             bytes.put(Database.DEFAULT, INDEXED_KEY, applied);
             write(bytes);
             return result;

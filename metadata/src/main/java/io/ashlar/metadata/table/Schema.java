@@ -369,6 +369,10 @@ public final class Schema {
                     message(CertificateRow.class),
                     StorageFormat.ORIGINAL);
 
+    /** Maps a master key, as {@code NAME:FINGERPRINT}, to the number of volumes that need it. */
+    public static final TableSpec<String, Long> KEY_USE =
+            declare("key_use", KeyFormat.TEXT, KeyFormat.NUMBER.layout(), StorageFormat.ORIGINAL);
+
     private Schema() {}
 
     /** Returns all tables. */

@@ -1141,6 +1141,7 @@ public final class Samples {
         tables.runners().put(RUNNER.id(), RUNNER);
         tables.backups().put(VOLUME, BACKUP);
         tables.formerNames().put("old", VOLUME);
+        tables.table(Schema.KEY_USE).put("2026:0123456789abcdef", 3L);
         tables.tokens().put(TOKEN.id(), TOKEN);
         tables.prefixUsage().put("team-", QUOTA);
         tables.receipts()

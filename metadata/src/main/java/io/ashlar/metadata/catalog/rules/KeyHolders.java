@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.rules;
 
+import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
@@ -9,6 +10,7 @@ import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Map;
+import java.util.Optional;
 
 /** Checks which servers can serve an encrypted volume: those that have its master key. */
 public final class KeyHolders {
@@ -26,6 +28,16 @@ public final class KeyHolders {
                         .key()
                         .map(key -> reports.getOrDefault(server, ServerReport.NONE).opens(key))
                         .orElse(true);
+    }
+
+    /** Returns the master key that a volume's coordinator needs, if it needs one. */
+    public static Optional<MasterId> needed(VolumeRow volume) {
+        return volume.policy().key().filter(_ -> !volume.deleted()).map(WrappedKey::master);
+    }
+
+    /** Whether a server has a master key, under any name. */
+    public static boolean has(ServerReport report, MasterId master) {
+        return report.masterKeys().stream().anyMatch(id -> id.print().equals(master.print()));
     }
 
     /** Refuses a server that lacks the master key as the volume's coordinator. */
