@@ -352,6 +352,7 @@ tests:
   - {series: 'ashlar_cluster_problems{kind="schedule"}', values: '1x20 0x5'}
   - {series: 'ashlar_cluster_problems{kind="waits-for-space"}', values: '1x20 0x5'}
   - {series: 'ashlar_cluster_problems{kind="copy-stalled"}', values: '1x20 0x5'}
+  - {series: 'ashlar_cluster_problems{kind="key-missing"}', values: '1x20 0x5'}
   - {series: 'ashlar_cluster_problems{kind="device-drain-stuck"}', values: '1x20 0x5'}
   - {series: 'ashlar_cluster_problems{kind="maintenance"}', values: '1x20 0x5'}
   promql_expr_test:
@@ -362,6 +363,7 @@ tests:
     - {labels: '{alertname="AshlarSnapshotScheduleFailing"}', value: 1}
     - {labels: '{alertname="AshlarCopyBlocked"}', value: 1}
     - {labels: '{alertname="AshlarCopyStalled"}', value: 1}
+    - {labels: '{alertname="AshlarKeyMissing"}', value: 1}
     - {labels: '{alertname="AshlarDrainStuck"}', value: 1}
   - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
     eval_time: 22m

@@ -29,9 +29,18 @@ groups:
     for: 30s
     labels: {severity: critical}
     annotations:
-      summary: "{{ $value }} volumes have no reachable in-sync mirror"
-      description: Their I/O is blocked. Restart the servers that hold the last in-sync mirrors.
-      command: ashlar volume list
+      summary: "{{ $value }} volumes cannot be served"
+      description: >-
+        Their I/O is blocked, because an in-sync mirror, a parent snapshot or a master key is missing.
+      command: ashlar explain
+  - alert: AshlarKeyMissing
+    expr: max(ashlar_cluster_problems{kind="key-missing"}) > 0
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: a server lacks a master key that volumes use
+      description: It cannot take over those volumes. Add the key to its key file, and reload it.
+      command: ashlar status
   - alert: AshlarWritesWait
     expr: max(ashlar_cluster_volumes_below_min_copies) > 0
     for: 30s

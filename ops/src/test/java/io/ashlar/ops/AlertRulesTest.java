@@ -20,6 +20,10 @@ class AlertRulesTest {
     private static final Map<String, String> OTHER_METRIC =
             Map.ofEntries(
                     Map.entry(Problem.DEGRADED, "AshlarVolumeDegraded"),
+                    Map.entry(Problem.UNAVAILABLE, "AshlarVolumeUnavailable"),
+                    Map.entry(Problem.DEVICE_FULL, "AshlarDeviceFull"),
+                    Map.entry(Problem.DEVICE_HUNG, "AshlarDeviceHangs"),
+                    Map.entry(Problem.PEER_DOWN, "AshlarMetadataPeerDown"),
                     Map.entry(Problem.WRITES_WAIT, "AshlarWritesWait"),
                     Map.entry(Problem.UNREACHABLE, "AshlarPeerUnreachable"),
                     Map.entry(Problem.SLOW_DEVICE, "AshlarDeviceSlow"),

@@ -73,6 +73,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.DeviceChecks;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.MirrorCheck;
 import io.ashlar.metadata.model.ServerLoad;
@@ -309,6 +310,11 @@ public final class StorageServer implements AutoCloseable {
                                                 new MirrorCheck(
                                                         rollbackCheck.checkedDevices(),
                                                         candidates.contents()))
+                                        .withDeviceChecks(
+                                                new DeviceChecks(
+                                                        List.copyOf(rollbackCheck.checkedDevices()),
+                                                        serverMetrics.hung(),
+                                                        hosted.suspects(DeviceChecks.MAX_SUSPECTS)))
                                         .withDemand(space.demand())
                                         .withGrowth(serverMetrics.growth())
                                         .withCopying(copies.pollDemand()));

@@ -1,12 +1,18 @@
 package io.ashlar.dataplane.shard;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.store.DeviceStore;
 import io.ashlar.dataplane.volume.VolumeActivity;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
  * The devices that serve I/O on this server. Thread-safe, because devices that are mounted late are
@@ -21,6 +27,8 @@ public final class Devices {
     private final DeviceBacklog backlog =
             new DeviceBacklog(Runtime.getRuntime().maxMemory() / SHARE);
     private final VolumeActivity activity = new VolumeActivity();
+    private final NavigableSet<MirrorId> suspects =
+            new ConcurrentSkipListSet<>(Comparator.comparingLong(MirrorId::value));
 
     /** Creates the set from the devices that are open. */
     public Devices(Collection<? extends DeviceStore> opened) {
@@ -50,5 +58,20 @@ public final class Devices {
     /** Returns all devices. */
     public Collection<DeviceStore> all() {
         return stores.values();
+    }
+
+    /** Records whether a mirror may have lost unflushed data. */
+    void setSuspect(MirrorId mirror, boolean suspect) {
+        if (suspect) {
+            suspects.add(mirror);
+        } else {
+            suspects.remove(mirror);
+        }
+    }
+
+    /** Returns the first mirrors that may have lost unflushed data, in the order of their ids. */
+    @Internal
+    public List<MirrorId> suspects(int limit) {
+        return suspects.stream().limit(limit).toList();
     }
 }

@@ -67,6 +67,7 @@ public final class MirrorHost {
 
     /** Adds a mirror that was found on a device. */
     public void recovered(DeviceStore device, StoredMirror stored) {
+        devices.setSuspect(stored.id(), stored.standing().suspect());
         host(Mirror.recovered(stored, local.timing(), new Port(device, stored.id())), device);
     }
 
@@ -204,6 +205,7 @@ public final class MirrorHost {
     /** Deletes a mirror and frees its space. */
     public void drop(MirrorId mirror) {
         Hosted hosted = mirrors.remove(mirror);
+        devices.setSuspect(mirror, false);
         if (hosted != null) {
             hosted.device().submit(mirror, new StoreRequest.Drop(), answer -> {});
         }
@@ -290,6 +292,9 @@ public final class MirrorHost {
 
         @Override
         public void submit(StoreRequest request, Consumer<StoreAnswer> answer) {
+            if (request instanceof StoreRequest.Persist persist) {
+                devices.setSuspect(mirror, persist.standing().suspect());
+            }
             long bytes = DeviceBacklog.bytes(request);
             if (devices.backlog().take(bytes)) {
                 plug(device);

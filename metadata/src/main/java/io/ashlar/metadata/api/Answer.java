@@ -35,6 +35,7 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.Usage;
+import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeUsage;
@@ -671,4 +672,21 @@ public sealed interface Answer {
             holds = List.copyOf(holds);
         }
     }
+
+    /** The health of those of the requested volumes that exist. */
+    @Internal
+    record Conditions(List<VolumeCondition> conditions) implements Answer {
+        /** Copies the list. */
+        public Conditions {
+            conditions = List.copyOf(conditions);
+        }
+    }
+
+    /**
+     * The numbers of volumes that a fault keeps from their clients.
+     *
+     * @param unwritable those that are available, but whose writes wait or fail
+     */
+    @Internal
+    record Outages(int unavailable, int unwritable) implements Answer {}
 }

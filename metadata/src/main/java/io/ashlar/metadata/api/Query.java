@@ -384,4 +384,20 @@ public sealed interface Query {
      */
     @Internal
     record ShowFeatureLevel() implements Query {}
+
+    /**
+     * Asks for the health of at most {@link VolumePages#PAGE} volumes. The answer is {@link
+     * Answer.Conditions}.
+     */
+    @Internal
+    record ShowConditions(List<VolumeId> volumes) implements Query {
+        /** Copies the list. */
+        public ShowConditions {
+            volumes = List.copyOf(volumes);
+        }
+    }
+
+    /** Asks how many volumes cannot be read or written. The answer is {@link Answer.Outages}. */
+    @Internal
+    record CountOutages() implements Query {}
 }

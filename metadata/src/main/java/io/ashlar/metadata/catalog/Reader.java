@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
@@ -7,8 +8,10 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.balance.BalanceStatus;
+import io.ashlar.metadata.catalog.health.Health;
 import io.ashlar.metadata.catalog.query.CoordinatorWork;
 import io.ashlar.metadata.catalog.query.JobLists;
+import io.ashlar.metadata.catalog.query.LargestUsers;
 import io.ashlar.metadata.catalog.query.MaintenanceProgress;
 import io.ashlar.metadata.catalog.query.MirrorLists;
 import io.ashlar.metadata.catalog.query.OperationLists;
@@ -40,6 +43,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Answers queries from the tables. */
@@ -55,7 +60,21 @@ public final class Reader {
      * reconnects and the notice.
      */
     public static Answer answer(TablesView tables, GroupState group, Query query) {
+        return answer(tables, group, Set::of, query);
+    }
+
+    /**
+     * Answers a query in a group whose peers may be down.
+     *
+     * @param peersDown supplies the peers that do not answer the leader, as {@code id@host:port}
+     */
+    @Internal
+    public static Answer answer(
+            TablesView tables, GroupState group, Supplier<Set<String>> peersDown, Query query) {
         return switch (query) {
+            case Query.ShowConditions q -> new Health(tables, group.view(), peersDown.get()).of(q);
+            case Query.CountOutages() ->
+                    HealthStatus.of(tables, group, peersDown.get()).health().outages();
             case Query.ListVolumes q -> VolumeLists.answer(tables, group.view(), q);
             case Query.ShowVolume q -> volume(tables, q);
             case Query.ReadVolume q ->
@@ -102,7 +121,7 @@ public final class Reader {
                 TableCopy.read(tables, rows::add);
                 yield new Answer.TablePart(rows, true);
             }
-            case Query.ShowStatus q -> status(tables, group, q.brief());
+            case Query.ShowStatus q -> status(tables, group, peersDown, q.brief());
             case Query.Heartbeat h -> {
                 Optional<ServerRow> row = tables.servers().get(h.server());
                 boolean registered = row.filter(r -> r.nonce() == h.nonce()).isPresent();
@@ -176,7 +195,8 @@ public final class Reader {
         return new Answer.Rejected(ErrorCode.NOT_FOUND, message);
     }
 
-    private static Answer status(TablesView tables, GroupState group, boolean brief) {
+    private static Answer status(
+            TablesView tables, GroupState group, Supplier<Set<String>> peersDown, boolean brief) {
         Optional<ClusterId> cluster = tables.cluster().id();
         if (cluster.isEmpty()) {
             return new Answer.Rejected(ErrorCode.UNAVAILABLE, "the cluster is not formed yet");
@@ -196,7 +216,7 @@ public final class Reader {
         }
         List<ServerRow> servers = tables.servers().rows();
         Problems problems = new Problems(tables, group.view());
-        Shortage shortage = Shortage.of(tables, problems.availability().missing());
+        HealthStatus found = HealthStatus.of(tables, group, peersDown.get());
         return new Answer.Status(
                 cluster.get(),
                 group.peers(),
@@ -205,13 +225,17 @@ public final class Reader {
                 tables.tally().volumes(),
                 servers.size(),
                 (int) alive(servers),
-                shortage.extents(),
-                shortage.moving(),
+                found.extentsBelowPolicy(),
+                found.shortage().moving(),
                 tables.cluster().settings(),
-                shortage.degraded().size(),
+                found.health().degraded().size(),
                 Stream.concat(
                                 problems.ofServersAndSchedules().stream(),
-                                problems.ofVolumes(shortage.degraded()).stream())
+                                found
+                                        .health()
+                                        .problems(device ->
+                                                LargestUsers.describe(tables, group.view(), device))
+                                        .stream())
                         .toList());
     }
 }

@@ -6,6 +6,7 @@ import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.DeviceChecks;
 import io.ashlar.metadata.model.DeviceGrowth;
 import io.ashlar.metadata.model.MirrorCheck;
 import io.ashlar.metadata.model.MirrorContent;
@@ -16,6 +17,7 @@ import io.ashlar.metadata.model.SpaceDemand;
 import io.ashlar.metadata.model.UnreadableRange;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.proto.Requests;
+import io.ashlar.metadata.proto.internal.HealthMessages;
 import io.ashlar.metadata.proto.internal.Space;
 import io.ashlar.metadata.proto.internal.Warnings;
 import java.time.Duration;
@@ -96,6 +98,9 @@ final class ReportCodec {
         load.check().map(ReportCodec::encode).ifPresent(p::setCheck);
         load.growth()
                 .forEach(one -> p.addGrowth(RecordMapper.encode(one, Warnings.DeviceGrowth.class)));
+        load.deviceChecks()
+                .map(checks -> RecordMapper.encode(checks, HealthMessages.DeviceChecks.class))
+                .ifPresent(p::setDeviceChecks);
         if (!load.demand().equals(SpaceDemand.NONE)) {
             p.setDemand(RecordMapper.encode(load.demand(), Space.SpaceDemand.class));
         }
@@ -155,7 +160,10 @@ final class ReportCodec {
                 Optional.empty(),
                 p.getGrowthList().stream()
                         .map(one -> RecordMapper.decode(one, DeviceGrowth.class))
-                        .toList());
+                        .toList(),
+                p.hasDeviceChecks()
+                        ? Optional.of(RecordMapper.decode(p.getDeviceChecks(), DeviceChecks.class))
+                        : Optional.empty());
     }
 
     private static ServerReport.VolumeUse decode(Requests.VolumeUse p) {

@@ -15,6 +15,21 @@ public record Problem(String kind, String subject, String message) {
     /** A volume has fewer reachable in-sync mirrors than its policy requires. */
     public static final String DEGRADED = "degraded";
 
+    /** A volume cannot be served: it has no usable mirror, or its parent or key is missing. */
+    @Internal public static final String UNAVAILABLE = "unavailable";
+
+    /** Writes to a device fail for lack of space. The subject is {@code server:path}. */
+    @Internal public static final String DEVICE_FULL = "device-full";
+
+    /** A device of the server has stopped completing requests. */
+    @Internal public static final String DEVICE_HUNG = "device-hung";
+
+    /** A server lacks a master key that volumes use. */
+    @Internal public static final String KEY_MISSING = "key-missing";
+
+    /** A metadata peer does not answer the leader. The subject is its id. */
+    @Internal public static final String PEER_DOWN = "peer-down";
+
     /** Writes to a volume wait, because it has fewer copies than its policy's minimum. */
     public static final String WRITES_WAIT = "writes-wait";
 

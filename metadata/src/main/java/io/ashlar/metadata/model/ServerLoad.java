@@ -5,6 +5,7 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The part of a {@link ServerReport} that describes the server's load. Servers below the feature
@@ -22,6 +23,7 @@ import java.util.Optional;
  * @param sizes the space of all its mirrors. It is never sent: the leader adds it from the server's
  *     size reports
  * @param growth the rate at which each of its devices fills, where it is known
+ * @param deviceChecks which of its mirrors a takeover can use; empty if it runs an earlier version
  */
 @Internal
 public record ServerLoad(
@@ -33,7 +35,8 @@ public record ServerLoad(
         Optional<MirrorCheck> check,
         List<StalledCopy> stalled,
         Optional<KnownSizes> sizes,
-        List<DeviceGrowth> growth) {
+        List<DeviceGrowth> growth,
+        Optional<DeviceChecks> deviceChecks) {
 
     /** The maximum number of mirrors in a report, which bounds the size of a heartbeat. */
     public static final int MAX_MIRRORS = 256;
@@ -82,76 +85,100 @@ public record ServerLoad(
                 Optional.empty(),
                 List.of(),
                 Optional.empty(),
-                List.of());
+                List.of(),
+                Optional.empty());
     }
 
     /** Returns a copy with these latencies. */
     public ServerLoad withDevices(List<DeviceLatency> next) {
-        return new ServerLoad(
-                next, mirrors, copying, unreadable, demand, check, stalled, sizes, growth);
+        return copy(load -> load.devices = next);
     }
 
     /** Returns a copy with these mirror sizes. */
     public ServerLoad withMirrors(List<MirrorSize> next) {
-        return new ServerLoad(
-                devices, next, copying, unreadable, demand, check, stalled, sizes, growth);
+        return copy(load -> load.mirrors = next);
     }
 
     /** Returns a copy with this copy activity. */
     public ServerLoad withCopying(boolean next) {
-        return new ServerLoad(
-                devices, mirrors, next, unreadable, demand, check, stalled, sizes, growth);
+        return copy(load -> load.copying = next);
     }
 
     /** Returns a copy with these unreadable ranges. */
     public ServerLoad withUnreadable(List<UnreadableRange> next) {
-        return new ServerLoad(
-                devices, mirrors, copying, next, demand, check, stalled, sizes, growth);
+        return copy(load -> load.unreadable = next);
     }
 
     /** Returns a copy with this demand for space. */
     public ServerLoad withDemand(SpaceDemand next) {
-        return new ServerLoad(
-                devices, mirrors, copying, unreadable, next, check, stalled, sizes, growth);
+        return copy(load -> load.demand = next);
     }
 
     /** Returns a copy with this check. */
     public ServerLoad withCheck(MirrorCheck next) {
-        return new ServerLoad(
-                devices,
-                mirrors,
-                copying,
-                unreadable,
-                demand,
-                Optional.of(next),
-                stalled,
-                sizes,
-                growth);
+        return copy(load -> load.check = Optional.of(next));
     }
 
     /** Returns a copy with these stalled copies. */
     public ServerLoad withStalled(List<StalledCopy> next) {
-        return new ServerLoad(
-                devices, mirrors, copying, unreadable, demand, check, next, sizes, growth);
+        return copy(load -> load.stalled = next);
     }
 
     /** Returns a copy with these sizes. */
     public ServerLoad withSizes(KnownSizes next) {
-        return new ServerLoad(
-                devices,
-                mirrors,
-                copying,
-                unreadable,
-                demand,
-                check,
-                stalled,
-                Optional.of(next),
-                growth);
+        return copy(load -> load.sizes = Optional.of(next));
     }
 
     /** Returns a copy with these rates. */
     public ServerLoad withGrowth(List<DeviceGrowth> next) {
+        return copy(load -> load.growth = next);
+    }
+
+    /** Returns a copy with these checks of its devices. */
+    public ServerLoad withDeviceChecks(DeviceChecks next) {
+        return copy(load -> load.deviceChecks = Optional.of(next));
+    }
+
+    private ServerLoad copy(Consumer<Draft> change) {
+        Draft load = new Draft(this);
+        change.accept(load);
         return new ServerLoad(
-                devices, mirrors, copying, unreadable, demand, check, stalled, sizes, next);
+                load.devices,
+                load.mirrors,
+                load.copying,
+                load.unreadable,
+                load.demand,
+                load.check,
+                load.stalled,
+                load.sizes,
+                load.growth,
+                load.deviceChecks);
+    }
+
+    /** The components that a copy can change. */
+    private static final class Draft {
+        List<DeviceLatency> devices;
+        List<MirrorSize> mirrors;
+        boolean copying;
+        List<UnreadableRange> unreadable;
+        SpaceDemand demand;
+        Optional<MirrorCheck> check;
+        List<StalledCopy> stalled;
+        Optional<KnownSizes> sizes;
+        List<DeviceGrowth> growth;
+        Optional<DeviceChecks> deviceChecks;
+
+        Draft(ServerLoad load) {
+            devices = load.devices;
+            mirrors = load.mirrors;
+            copying = load.copying;
+            unreadable = load.unreadable;
+            demand = load.demand;
+            check = load.check;
+            stalled = load.stalled;
+            sizes = load.sizes;
+            growth = load.growth;
+            deviceChecks = load.deviceChecks;
+        }
     }
 }

@@ -11,6 +11,9 @@ import io.ashlar.common.api.Internal;
 @Internal
 public record SpaceLimits(long usableBytes) {
 
+    /** With less free space, a device refuses the largest piece of a write: 1 MiB and a header. */
+    public static final long FULL_BYTES = (1 << 20) + 4096;
+
     /** The levels do not grow beyond those of a device of this size. */
     private static final long LARGEST_SCALE = 5L << 40;
 

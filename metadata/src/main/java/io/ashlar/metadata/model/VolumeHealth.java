@@ -5,7 +5,8 @@ package io.ashlar.metadata.model;
  * volume.
  *
  * @param inSync the number of mirrors that have every acknowledged write, according to the tables
- * @param reachable the number of in-sync mirrors on an online device of a live, reachable server
+ * @param reachable the number of in-sync mirrors that clients can use. It is 0 if the volume is
+ *     unavailable for any reason
  */
 public record VolumeHealth(int inSync, int reachable) {
 

@@ -6,7 +6,7 @@ public enum VolumeState {
     HEALTHY(1),
     /** An extent has fewer reachable in-sync mirrors than the policy requires. */
     DEGRADED(2),
-    /** An extent has no reachable in-sync mirror. Requests for it wait. */
+    /** Clients cannot be served: an extent has no usable mirror, or a parent or key is missing. */
     UNAVAILABLE(3);
 
     private final int number;

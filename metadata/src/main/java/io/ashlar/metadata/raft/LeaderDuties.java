@@ -47,6 +47,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -407,19 +408,35 @@ final class LeaderDuties implements Leadership, AutoCloseable {
                 now);
     }
 
-    private void logGroupEvents() {
-        PeerNames names = new PeerNames(config.peers());
-        SortedMap<String, Boolean> others = new TreeMap<>();
+    @Override
+    public Set<String> peersDown() {
+        Map<HostPort, Boolean> followers = followers();
+        return members().named().entrySet().stream()
+                .filter(peer -> !followers.getOrDefault(peer.getKey(), true))
+                .map(Map.Entry::getValue)
+                .collect(Collectors.toSet());
+    }
+
+    /** Says for each follower whether it has answered lately. Empty unless this peer leads. */
+    private Map<HostPort, Boolean> followers() {
+        Map<HostPort, Boolean> followers = new HashMap<>();
         division()
                 .filter(DivisionInfo::isLeader)
                 .map(division -> division.getRoleInfoProto().getLeaderInfo().getFollowerInfoList())
                 .stream()
                 .flatMap(List::stream)
                 .forEach(other ->
-                        others.put(
-                                names.id(HostPort.parse(other.getId().getAddress())),
+                        followers.put(
+                                HostPort.parse(other.getId().getAddress()),
                                 other.getLastRpcElapsedTimeMs()
                                         < GroupEventLogger.GRACE_PERIOD.toMillis()));
+        return followers;
+    }
+
+    private void logGroupEvents() {
+        PeerNames names = new PeerNames(config.peers());
+        SortedMap<String, Boolean> others = new TreeMap<>();
+        followers().forEach((address, answers) -> others.put(names.id(address), answers));
         for (GroupEventLogger.Line line :
                 groupEvents.poll(leader(members()), others, System.nanoTime())) {
             if (line.isWarning()) {

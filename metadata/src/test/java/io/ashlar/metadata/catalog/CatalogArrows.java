@@ -23,6 +23,8 @@ public final class CatalogArrows {
                     .definedBy("..catalog.query")
                     .layer("balance")
                     .definedBy("..catalog.balance")
+                    .layer("health")
+                    .definedBy("..catalog.health")
                     .layer("rules")
                     .definedBy("..catalog.rules")
                     .whereLayer("root")
@@ -33,6 +35,8 @@ public final class CatalogArrows {
                     .mayOnlyBeAccessedByLayers("root")
                     .whereLayer("plan")
                     .mayOnlyBeAccessedByLayers("root")
+                    .whereLayer("health")
+                    .mayOnlyBeAccessedByLayers("root", "query")
                     .whereLayer("query")
                     .mayOnlyBeAccessedByLayers("root");
 }

@@ -31,6 +31,7 @@ import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.DaemonName;
+import io.ashlar.metadata.model.DeviceChecks;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.DeviceMirror;
@@ -41,6 +42,7 @@ import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.FailureTolerance;
 import io.ashlar.metadata.model.FlushedPosition;
 import io.ashlar.metadata.model.Hold;
 import io.ashlar.metadata.model.HoldRow;
@@ -102,7 +104,9 @@ import io.ashlar.metadata.model.TokenKey;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.UnlistedMirror;
 import io.ashlar.metadata.model.Usage;
+import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeExtent;
+import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
@@ -751,7 +755,19 @@ public final class Samples {
                                                 List.of(new MirrorSpace.Span(0, 1, 4096)))),
                                 List.of(DEVICE))),
                 new Ask.Of(new Query.ShowUsage("ci-", "ssd", "4096.3", 20)),
-                new Ask.Of(new Query.ShowVolumeUsage(List.of(VOLUME))));
+                new Ask.Of(new Query.ShowVolumeUsage(List.of(VOLUME))),
+                new Ask.Of(new Query.ShowConditions(List.of(VOLUME))),
+                new Ask.Of(new Query.CountOutages()),
+                new Ask.Of(
+                        new Query.Heartbeat(
+                                SERVER,
+                                1,
+                                ServerReport.NONE.withLoad(
+                                        ServerLoad.NONE.withDeviceChecks(
+                                                new DeviceChecks(
+                                                        List.of(DEVICE),
+                                                        List.of(DEVICE),
+                                                        List.of(new MirrorId(7))))))));
     }
 
     static List<Reply> replies() {
@@ -1112,7 +1128,38 @@ public final class Samples {
                                                 Optional.of(new PrefixUsage.Bytes(10, 66, 2)))),
                                 List.of(VOLUME_USAGE),
                                 "18.3")),
-                new Reply.Answered(new Answer.VolumeUsages(List.of(VOLUME_USAGE))));
+                new Reply.Answered(new Answer.VolumeUsages(List.of(VOLUME_USAGE))),
+                new Reply.Answered(new Answer.Outages(3, 4)),
+                new Reply.Answered(
+                        new Answer.Conditions(
+                                List.of(
+                                        new VolumeCondition(
+                                                VOLUME,
+                                                3,
+                                                0,
+                                                List.of(
+                                                        new VolumeFault(
+                                                                VolumeFault.Kind.POWER_LOSS,
+                                                                List.of(SERVER),
+                                                                List.of(new MirrorId(7)),
+                                                                "")),
+                                                Optional.empty()),
+                                        new VolumeCondition(
+                                                VOLUME,
+                                                2,
+                                                1,
+                                                List.of(
+                                                        VolumeFault.of(
+                                                                VolumeFault.Kind.PARENT_OVERRIDDEN,
+                                                                List.of(),
+                                                                "db@s")),
+                                                Optional.of(
+                                                        new FailureTolerance(
+                                                                0,
+                                                                0,
+                                                                FailureTolerance.Limit.KEY,
+                                                                List.of(SERVER),
+                                                                1)))))));
     }
 
     /** Puts one row into every table. */

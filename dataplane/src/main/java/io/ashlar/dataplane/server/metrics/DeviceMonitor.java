@@ -10,6 +10,7 @@ import io.ashlar.dataplane.store.log.LogStore;
 import io.ashlar.metadata.model.DeviceGrowth;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.SpaceLimits;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -29,9 +30,6 @@ public final class DeviceMonitor {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeviceMonitor.class);
 
-    /** A device with less free space counts as full: almost every write fails. */
-    private static final long FULL_BYTES = 1L << 20;
-
     /** Hysteresis: a full device counts as full until another 1/64 of its capacity is free. */
     private static final int FREE_AGAIN_DIVISOR = 64;
 
@@ -40,6 +38,9 @@ public final class DeviceMonitor {
      * are normal for a busy device.
      */
     private static final long UNRESPONSIVE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** A device that takes this long counts as hung. Coordinators have given up on it by then. */
+    private static final long HUNG_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     /**
      * The sample of mirror sizes changes after this many polls, so that the balancer sees each
@@ -77,8 +78,8 @@ public final class DeviceMonitor {
     public void poll(Set<DeviceId> slowDevices) {
         slow = slowDevices.contains(store.device());
         if (answered) {
-            answered = false;
             asked = System.nanoTime();
+            answered = false;
             store.mirrorSizes(sizes -> mirrorSizes = sizes);
             store.use(use -> {
                 last = use;
@@ -96,12 +97,13 @@ public final class DeviceMonitor {
     }
 
     private void logIfFull(long free) {
-        if (!full && free < FULL_BYTES) {
+        if (!full && free < SpaceLimits.FULL_BYTES) {
             full = true;
             LOG.error(
                     "device {} is full: writes to volumes with a mirror on it fail with ENOSPC; trim or delete volumes, or add a device",
                     directory);
-        } else if (full && free >= FULL_BYTES + store.capacityBytes() / FREE_AGAIN_DIVISOR) {
+        } else if (full
+                && free >= SpaceLimits.FULL_BYTES + store.capacityBytes() / FREE_AGAIN_DIVISOR) {
             full = false;
             LOG.info("device {} has space again: {}", directory, new ByteSize(free));
         }
@@ -133,6 +135,12 @@ public final class DeviceMonitor {
         return fillRate.bytesPerDay(store.roomBytes()).stream()
                 .mapToObj(rate -> new DeviceGrowth(store.device(), rate))
                 .findAny();
+    }
+
+    /** Returns the device's id if it has stopped answering. Thread-safe. */
+    Optional<DeviceId> hung() {
+        return Optional.of(store.device())
+                .filter(_ -> !answered && System.nanoTime() - asked > HUNG_NANOS);
     }
 
     /** Returns the device's metrics. Thread-safe. */

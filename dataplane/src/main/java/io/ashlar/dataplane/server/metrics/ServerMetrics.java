@@ -81,6 +81,11 @@ public final class ServerMetrics {
         return devices.stream().flatMap(device -> device.growth().stream()).toList();
     }
 
+    /** Returns the devices that have stopped answering. */
+    public List<DeviceId> hung() {
+        return devices.stream().flatMap(device -> device.hung().stream()).toList();
+    }
+
     /** Returns the latency of each device that has completed a request since the previous call. */
     public List<ServerLoad.DeviceLatency> takeLatencies() {
         return devices.stream()

@@ -34,18 +34,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Finds and describes the conditions that need an operator's attention. */
 public final class Problems {
 
-    /**
-     * The maximum number of degraded volumes to describe. The status has their total separately.
-     */
+    /** The maximum number of volumes with an unreadable block to describe. */
     private static final int MAX_LISTED_VOLUMES = 10;
-
-    /** Up to this many degraded volumes, sorting them is faster than scanning the name index. */
-    private static final int MANY_VOLUMES = 1000;
 
     /**
      * The maximum number of mirrors to check on a draining server. Later checks reach the others as
@@ -56,79 +50,11 @@ public final class Problems {
     private final TablesView tables;
     private final LeaderView leader;
     private final Availability availability;
-    private final Health health;
 
     public Problems(TablesView tables, LeaderView leader) {
         this.tables = tables;
         this.leader = leader;
         this.availability = new Availability(tables, leader.cutOff());
-        this.health = new Health(tables, availability);
-    }
-
-    public Availability availability() {
-        return availability;
-    }
-
-    /**
-     * Describes the first ten volumes whose writes wait, and the first ten degraded ones, each
-     * sorted by name.
-     */
-    public List<Problem> ofVolumes(Set<VolumeId> degraded) {
-        List<VolumeRow> first =
-                degraded.size() > MANY_VOLUMES
-                        ? firstOfMany(degraded)
-                        : degraded.stream()
-                                .map(id -> tables.volumes().get(id).orElseThrow())
-                                .sorted(Comparator.comparing(VolumeRow::name))
-                                .limit(MAX_LISTED_VOLUMES)
-                                .toList();
-        return Stream.concat(
-                        CopyShortage.find(tables, degraded, availability.missing()).stream()
-                                .limit(MAX_LISTED_VOLUMES)
-                                .map(CopyShortage::problem),
-                        first.stream().map(this::degraded))
-                .toList();
-    }
-
-    /** Scans the name index, which finds the first ten quickly when many volumes are degraded. */
-    private List<VolumeRow> firstOfMany(Set<VolumeId> degraded) {
-        List<VolumeRow> found = new ArrayList<>();
-        List<Map.Entry<String, VolumeId>> names = tables.names().page("", "~", MANY_VOLUMES);
-        while (!names.isEmpty() && found.size() < MAX_LISTED_VOLUMES) {
-            names.stream()
-                    .map(Map.Entry::getValue)
-                    .filter(degraded::contains)
-                    .limit(MAX_LISTED_VOLUMES - found.size())
-                    .forEach(id -> found.add(tables.volumes().get(id).orElseThrow()));
-            String next = names.getLast().getKey() + '\0';
-            names = tables.names().page(next, "~", MANY_VOLUMES);
-        }
-        return found;
-    }
-
-    private Problem degraded(VolumeRow volume) {
-        int reachable = health.of(volume).reachable();
-        Set<ServerId> missing = health.missing(volume);
-        Set<ServerId> rolledBack = health.rolledBack(volume);
-        String causes =
-                (rolledBack.isEmpty()
-                                ? ""
-                                : "; rolled back to an older state: " + Placement.names(rolledBack))
-                        + (missing.isEmpty() ? "" : "; not reachable: " + Placement.names(missing));
-        String name = VolumeNames.of(tables, volume);
-        return new Problem(
-                Problem.DEGRADED,
-                name,
-                "%s has %d of %d mirrors%s"
-                        .formatted(
-                                volume.deleted()
-                                        ? "deleted volume '"
-                                                + name
-                                                + "', which is kept for its snapshots or their clones,"
-                                        : "volume '" + name + "'",
-                                reachable,
-                                volume.policy().mirrors(),
-                                causes.isEmpty() ? "; the others are being resynced" : causes));
     }
 
     /** Describes servers that are unreachable, or that cannot be drained. */

@@ -5,7 +5,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.api.VolumeSelection;
-import io.ashlar.metadata.catalog.rules.Availability;
+import io.ashlar.metadata.catalog.health.Health;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.VolumeHealth;
@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Lists volumes in the order of their names. */
 public final class VolumeLists {
@@ -40,7 +41,7 @@ public final class VolumeLists {
         }
         Optional<Health> health =
                 q.health() || wanted.state().isPresent()
-                        ? Optional.of(new Health(tables, new Availability(tables, leader.cutOff())))
+                        ? Optional.of(new Health(tables, leader, Set.of()))
                         : Optional.empty();
         int most = wanted.most() == 0 ? Integer.MAX_VALUE : wanted.most();
         int scanLimit = wanted.most() == 0 ? Integer.MAX_VALUE : VolumePages.PAGE;
@@ -52,7 +53,7 @@ public final class VolumeLists {
         long labelBytes = 0;
         for (int i = 0; i < names.size(); i++) {
             VolumeRow volume = tables.volumes().get(names.get(i).getValue()).orElseThrow();
-            Optional<VolumeHealth> found = health.map(h -> h.of(volume));
+            Optional<VolumeHealth> found = health.map(h -> h.of(volume).counts());
             if (wanted.has(volume, found) && (q.retained() || !volume.deleted())) {
                 volumes.add(volume);
                 labelBytes += Labels.bytes(volume.labels());

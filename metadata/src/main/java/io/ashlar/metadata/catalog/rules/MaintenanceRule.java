@@ -35,6 +35,7 @@ public final class MaintenanceRule {
     private final TablesView tables;
     private final LeaderView leader;
     private final ServerId server;
+    private final MirrorStates states;
     private final Availability availability;
 
     /** This server, and the others that are in maintenance mode. */
@@ -44,7 +45,8 @@ public final class MaintenanceRule {
         this.tables = tables;
         this.leader = leader;
         this.server = server;
-        this.availability = new Availability(tables, leader.cutOff());
+        this.states = new MirrorStates(tables, leader);
+        this.availability = states.availability();
         stopping.addAll(inMaintenance(tables));
         stopping.add(server);
     }
@@ -189,7 +191,7 @@ public final class MaintenanceRule {
                         tables,
                         extent.current().stream()
                                 .filter(mirror ->
-                                        availability.has(mirror)
+                                        states.isCopy(mirror)
                                                 && !stopping.contains(serverOf(mirror))));
         // A move may complete at any time: its new mirror then replaces the retiring one.
         long stopped =
@@ -217,6 +219,8 @@ public final class MaintenanceRule {
                 causes.add("its device on " + at + " has failed");
             } else if (!extent.current().contains(mirror)) {
                 causes.add("its mirror on " + at + " is not in sync");
+            } else if (!states.isCopy(mirror)) {
+                causes.add("its mirror on " + at + " lost power or hangs");
             }
         }
         return "volume '%s' would keep %d of %d copies and needs %d%s%s"

@@ -377,7 +377,7 @@ public final class CatalogStateMachine extends BaseStateMachine {
 
     /** Adds handovers, reconnects and notices, which are in the leader's memory only. */
     private Answer answer(TablesView view, GroupState group, Query query) {
-        Answer answer = Reader.answer(view, group, query);
+        Answer answer = Reader.answer(view, group, leadership::peersDown, query);
         if (answer instanceof Answer.Handover handover) {
             leadership.wanted(handover);
         }

@@ -8,6 +8,7 @@ import io.ashlar.metadata.catalog.GroupState;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -47,6 +48,11 @@ public interface Leadership {
 
     /** Returns the reconnect requests that are current. */
     List<Answer.Reconnect> reconnects();
+
+    /** Returns the peers that do not answer this leader, as {@code id@host:port}. */
+    default Set<String> peersDown() {
+        return Set.of();
+    }
 
     /** Returns this peer's view of the group. */
     GroupState group(long appliedIndex);

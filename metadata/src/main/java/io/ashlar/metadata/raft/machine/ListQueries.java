@@ -48,6 +48,8 @@ final class ListQueries implements AutoCloseable {
      */
     static boolean accepts(Query query) {
         return query instanceof Query.ListVolumes
+                || query instanceof Query.ShowConditions
+                || query instanceof Query.CountOutages
                 || query instanceof Query.ListSnapshots
                 || query instanceof Query.ListSchedules
                 || query instanceof Query.ListJobs

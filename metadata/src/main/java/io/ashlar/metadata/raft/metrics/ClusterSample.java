@@ -2,11 +2,12 @@ package io.ashlar.metadata.raft.metrics;
 
 import static java.util.stream.Collectors.toSet;
 
-import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.common.metrics.Meaning;
-import io.ashlar.metadata.catalog.Shortage;
-import io.ashlar.metadata.catalog.query.CopyShortage;
+import io.ashlar.metadata.catalog.GroupState;
+import io.ashlar.metadata.catalog.HealthStatus;
+import io.ashlar.metadata.catalog.health.ClusterHealth;
 import io.ashlar.metadata.catalog.rules.MaintenanceRule;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
@@ -26,10 +27,10 @@ import java.util.function.Predicate;
  */
 record ClusterSample(
         @Meaning("Volumes that exist.") int volumes,
-        @Meaning("Volumes with fewer mirrors in sync, on living servers, than they should have.")
-                int volumesDegraded,
-        @Meaning("Volumes of which some extent has no mirror in sync on a living server.")
+        @Meaning("Volumes with fewer usable mirrors than they should have.") int volumesDegraded,
+        @Meaning("Volumes that cannot be served, because a mirror, a parent or a key is missing.")
                 int volumesUnavailable,
+        @Meaning("Available volumes whose writes wait or fail.") int volumesUnwritable,
         @Meaning("Volumes whose writes wait, because they have fewer copies than their minimum.")
                 int volumesBelowMinCopies,
         @Meaning("Extents of which a mirror is being replaced or moved.") int extentsMoving,
@@ -49,7 +50,7 @@ record ClusterSample(
         @Meaning("Degraded volumes that lack only mirrors on servers in maintenance mode.")
                 int volumesDegradedByMaintenance) {
 
-    static ClusterSample of(TablesView tables) {
+    static ClusterSample of(TablesView tables, GroupState group) {
         List<ServerRow> servers = tables.servers().rows();
         List<DeviceRow> devices = tables.devices().rows();
         Set<ServerId> alive =
@@ -57,12 +58,8 @@ record ClusterSample(
                         .filter(row -> row.state() == ServerState.ALIVE)
                         .map(ServerRow::id)
                         .collect(toSet());
-        Set<DeviceId> missing =
-                devices.stream()
-                        .filter(device -> !alive.contains(device.server()))
-                        .map(DeviceRow::id)
-                        .collect(toSet());
-        Shortage shortage = Shortage.of(tables, missing);
+        HealthStatus status = HealthStatus.of(tables, group, Set.of());
+        ClusterHealth health = status.health();
         int inMaintenance = count(servers, ServerRow::inMaintenance);
         List<MirrorMove> moves = new ArrayList<>();
         tables.unsettled()
@@ -70,10 +67,11 @@ record ClusterSample(
                         tables.extents().get(id).flatMap(ExtentRow::move).ifPresent(moves::add));
         return new ClusterSample(
                 tables.tally().volumes(),
-                shortage.degraded().size(),
-                shortage.unavailable().size(),
-                CopyShortage.find(tables, shortage.degraded(), missing).size(),
-                shortage.moving(),
+                health.degraded().size(),
+                health.outages().unavailable(),
+                health.outages().unwritable(),
+                health.belowMinCopies(),
+                status.shortage().moving(),
                 moves.size(),
                 moves.stream().mapToLong(MirrorMove::bytes).sum(),
                 tables.cluster().balancerEnabled(),
@@ -91,12 +89,12 @@ record ClusterSample(
                 tables.jobs().rows().size(),
                 tables.runners().rows().size(),
                 inMaintenance,
-                inMaintenance == 0 ? 0 : degradedByMaintenance(tables, shortage));
+                inMaintenance == 0 ? 0 : degradedByMaintenance(tables, health.degraded()));
     }
 
-    private static int degradedByMaintenance(TablesView tables, Shortage shortage) {
+    private static int degradedByMaintenance(TablesView tables, Set<VolumeId> degraded) {
         return count(
-                List.copyOf(shortage.degraded()),
+                List.copyOf(degraded),
                 id ->
                         MaintenanceRule.lacksOnlyMirrorsInMaintenance(
                                 tables, tables.volumes().get(id).orElseThrow()));

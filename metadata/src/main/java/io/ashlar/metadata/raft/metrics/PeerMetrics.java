@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -39,8 +38,11 @@ public final class PeerMetrics implements Export {
      */
     private static final long MEASURE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** The interval at which problems are counted. They also change with heartbeats and time. */
-    private static final long PROBLEMS_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /** The longest interval between two health checks. Health also changes with heartbeats. */
+    private static final long HEALTH_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** A health check reads all volumes, so it may take only this part of the time. */
+    private static final int HEALTH_PAUSE_FACTOR = 10;
 
     /**
      * The Raft state of this peer. If it has not changed, no metric has changed either, except for
@@ -69,7 +71,9 @@ public final class PeerMetrics implements Export {
     private final CountDownLatch closed = new CountDownLatch(1);
     private Optional<State> shown = Optional.empty();
     private long shownAt;
-    private OptionalLong problemsShownAt = OptionalLong.empty();
+    private boolean healthOutdated = true;
+    private long healthShownAt = System.nanoTime();
+    private long healthTook;
 
     public PeerMetrics(
             Metrics metrics,
@@ -106,12 +110,14 @@ public final class PeerMetrics implements Export {
             RaftServer.Division division = server.getDivision(Group.ID);
             State state = state(division);
             long now = System.nanoTime();
-            if (!shown.equals(Optional.of(state)) || now - shownAt > MEASURE_NANOS) {
+            boolean changed = !shown.equals(Optional.of(state));
+            if (changed || now - shownAt > MEASURE_NANOS) {
                 show(division, state);
                 shown = Optional.of(state);
                 shownAt = now;
             }
-            showProblems(division, state, now);
+            healthOutdated |= changed;
+            showHealth(division, state, now);
         } catch (IOException | RuntimeException e) {
             // Expected before the peer has joined, while its log opens, and while a snapshot is
             // installed.
@@ -137,8 +143,7 @@ public final class PeerMetrics implements Export {
         if (division.getStateMachine() instanceof CatalogStateMachine machine) {
             machine.changes().showIn(metrics);
             LiveTables tables = machine.tables();
-            clusters.update(
-                    state.leading ? Map.of("cluster", tables.read(ClusterSample::of)) : Map.of());
+
             servers.update(state.leading ? tables.read(ServerSample::of) : Map.of());
             tokens.update(state.leading ? tables.read(TokenSample::of) : Map.of());
             long now = System.currentTimeMillis();
@@ -147,16 +152,22 @@ public final class PeerMetrics implements Export {
         }
     }
 
-    private void showProblems(RaftServer.Division division, State state, long now) {
+    private void showHealth(RaftServer.Division division, State state, long now) {
         if (!state.leading) {
+            clusters.update(Map.of());
             problems.update(Map.of());
-            problemsShownAt = OptionalLong.empty();
+            healthOutdated = true;
         } else if (division.getStateMachine() instanceof CatalogStateMachine machine
-                && (problemsShownAt.isEmpty()
-                        || now - problemsShownAt.getAsLong() > PROBLEMS_NANOS)) {
+                && (healthOutdated || now - healthShownAt > HEALTH_NANOS)
+                && now - healthShownAt >= HEALTH_PAUSE_FACTOR * healthTook) {
             GroupState group = leadership.group(state.applied);
-            problems.update(machine.tables().read(view -> ProblemSample.of(view, group)));
-            problemsShownAt = OptionalLong.of(now);
+            LiveTables tables = machine.tables();
+            clusters.update(Map.of("cluster", tables.read(view -> ClusterSample.of(view, group))));
+            problems.update(
+                    tables.read(view -> ProblemSample.of(view, group, leadership.peersDown())));
+            healthOutdated = false;
+            healthShownAt = now;
+            healthTook = Math.min(System.nanoTime() - now, MEASURE_NANOS / HEALTH_PAUSE_FACTOR);
         }
     }
 

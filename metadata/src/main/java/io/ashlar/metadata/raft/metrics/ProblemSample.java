@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The leader's metric for one kind of {@link Problem}. */
 record ProblemSample(
@@ -19,9 +20,10 @@ record ProblemSample(
                 int count) {
 
     /** Returns the samples by kind. A kind without a problem has the count 0. */
-    static Map<String, ProblemSample> of(TablesView tables, GroupState group) {
+    static Map<String, ProblemSample> of(
+            TablesView tables, GroupState group, Set<String> peersDown) {
         List<Problem> problems = new ArrayList<>();
-        if (!(Reader.answer(tables, group, new Query.ShowStatus())
+        if (!(Reader.answer(tables, group, () -> peersDown, new Query.ShowStatus())
                 instanceof Answer.Status status)) {
             return Map.of();
         }

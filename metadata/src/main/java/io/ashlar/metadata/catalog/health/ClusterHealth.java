@@ -1,0 +1,197 @@
+package io.ashlar.metadata.catalog.health;
+
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.catalog.rules.ExtentMembers;
+import io.ashlar.metadata.model.DeviceMirror;
+import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.Verdict;
+import io.ashlar.metadata.model.VolumeCondition;
+import io.ashlar.metadata.model.VolumeFault;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Counts the volumes that are not healthy, and describes the first ones. It reads only the volumes
+ * that the indexes and reports point to, unless a master key is missing or most volumes have a
+ * fault.
+ */
+public final class ClusterHealth {
+
+    /** The maximum number of volumes to describe for each kind of problem. */
+    private static final int MAX_LISTED = 10;
+
+    /** Above the number of volumes divided by this, a scan is faster than single reads. */
+    private static final int SCAN_DIVISOR = 3;
+
+    /** Counts volumes, and keeps the first ones by name. */
+    private static final class Volumes {
+        private final TreeSet<VolumeRow> first =
+                new TreeSet<>(Comparator.comparing(VolumeRow::name).thenComparing(VolumeRow::id));
+        private int count;
+
+        void add(VolumeRow volume) {
+            count++;
+            if (first.size() < MAX_LISTED || volume.name().compareTo(first.getLast().name()) < 0) {
+                first.add(volume);
+            }
+            if (first.size() > MAX_LISTED) {
+                first.pollLast();
+            }
+        }
+    }
+
+    private final Health health;
+    private final TablesView tables;
+    private final Set<VolumeId> degradedIds;
+    private final Set<VolumeId> withoutMirror;
+
+    /** The volumes with a suspect mirror or one on a full or hung device. */
+    private final Set<VolumeId> affected = new HashSet<>();
+
+    private final Set<VolumeId> unsettled = new HashSet<>();
+    private final Volumes degraded = new Volumes();
+    private final Volumes unavailable = new Volumes();
+    private final Volumes belowMinCopies = new Volumes();
+    private final KeyUse keyUse;
+    private int unwritable;
+    private int suspectExtents;
+
+    /**
+     * Examines the cluster.
+     *
+     * @param lacking the volumes with too few reachable in-sync mirrors, according to the indexes
+     * @param withoutMirror those among them with an extent that has none
+     */
+    public ClusterHealth(Health health, Set<VolumeId> lacking, Set<VolumeId> withoutMirror) {
+        this.health = health;
+        this.tables = health.tables();
+        this.degradedIds = new HashSet<>(lacking);
+        this.withoutMirror = withoutMirror;
+        this.keyUse = KeyUse.of(tables);
+        health.states().suspectExtents().forEach(this::addSuspect);
+        for (DeviceRow device : tables.devices().rows()) {
+            if (health.space().on(device.id()) == Verdict.NO
+                    || health.states().hung().contains(device.id())) {
+                tables.placed()
+                        .scan(
+                                DeviceMirror.first(device.id()),
+                                DeviceMirror.last(device.id()),
+                                (_, at) -> affected.add(at.volume()));
+            }
+        }
+        tables.unsettled().scan((_, volume) -> unsettled.add(volume));
+        Set<VolumeId> candidates = candidates();
+        if (candidates.size() > tables.tally().volumes() / SCAN_DIVISOR + MAX_LISTED
+                || keyUse.volumes().keySet().stream()
+                        .anyMatch(master -> isOut(health.keys().of(master)))) {
+            tables.volumes().scan((_, volume) -> count(volume));
+        } else {
+            candidates.forEach(id -> count(tables.volumes().get(id).orElseThrow()));
+        }
+    }
+
+    private Set<VolumeId> candidates() {
+        Set<VolumeId> candidates = new HashSet<>(degradedIds);
+        candidates.addAll(affected);
+        candidates.addAll(unsettled);
+        if (!withoutMirror.isEmpty()) { // any clone may read from one of these through its parent
+            tables.heirs().scan((_, clone) -> candidates.add(clone));
+        }
+        return candidates;
+    }
+
+    private void addSuspect(ExtentRow extent) {
+        affected.add(extent.volume());
+        int wanted = tables.volumes().get(extent.volume()).orElseThrow().policy().mirrors();
+        ExtentMembers members = ExtentMembers.of(tables, health.states(), extent);
+        if (ExtentMembers.servers(members.kept()).size() < wanted) {
+            degradedIds.add(extent.volume());
+            suspectExtents += ExtentMembers.servers(members.reachable()).size() < wanted ? 0 : 1;
+        }
+    }
+
+    private void count(VolumeRow volume) {
+        VolumeId id = volume.id();
+
+        if (degradedIds.contains(id)) {
+            degraded.add(volume);
+        }
+        if (withoutMirror.contains(id)
+                || isOut(health.parentOf(volume))
+                || isOut(health.keys().of(volume))) {
+            unavailable.add(volume);
+        } else if (affected.contains(id)
+                // During a move, a volume may have enough mirrors, but on too few servers.
+                || (volume.policy().minCopies() > 1
+                        && (degradedIds.contains(id) || unsettled.contains(id)))) {
+            count(volume, health.of(volume));
+        }
+    }
+
+    private static boolean isOut(Dependency needed) {
+        return !needed.faults().isEmpty()
+                && needed.faults().stream().anyMatch(fault -> fault.kind().unavailable());
+    }
+
+    private void count(VolumeRow volume, VolumeCondition condition) {
+        if (condition.outage().isPresent()) {
+            unavailable.add(volume);
+            return;
+        }
+        if (condition.fault(VolumeFault.Kind.TOO_FEW_COPIES).isPresent()) {
+            belowMinCopies.add(volume);
+        }
+        if (condition.writable() == Verdict.NO
+                && condition.fault(VolumeFault.Kind.REWRITE).isEmpty()) {
+            unwritable++;
+        }
+    }
+
+    /** Returns the volumes with too few usable mirrors, including deleted ones that are kept. */
+    public Set<VolumeId> degraded() {
+        return degradedIds;
+    }
+
+    /** Returns the number of extents that lack mirrors only because some are suspect. */
+    public int suspectExtents() {
+        return suspectExtents;
+    }
+
+    /** Returns the number of available volumes whose writes wait for more copies. */
+    public int belowMinCopies() {
+        return belowMinCopies.count;
+    }
+
+    public Answer.Outages outages() {
+        return new Answer.Outages(unavailable.count, unwritable);
+    }
+
+    /**
+     * Describes the problems of the volumes, and those of servers and peers that affect them.
+     *
+     * @param users names what takes the space of a full device
+     */
+    public List<Problem> problems(Function<DeviceId, String> users) {
+        VolumeProblems volumes = new VolumeProblems(health);
+        return Stream.of(
+                        ServerProblems.find(health, users).stream(),
+                        keyUse.problems(health).stream(),
+                        belowMinCopies.first.stream().map(volumes::writesWait),
+                        degraded.first.stream().map(volumes::degraded),
+                        unavailable.first.stream()
+                                .flatMap(volume -> volumes.unavailable(volume).stream()))
+                .flatMap(problems -> problems)
+                .toList();
+    }
+}

@@ -1,0 +1,173 @@
+package io.ashlar.metadata.catalog.health;
+
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.catalog.rules.Availability;
+import io.ashlar.metadata.catalog.rules.ExtentMembers;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.FailureTolerance;
+import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.Verdict;
+import io.ashlar.metadata.model.VolumeCondition;
+import io.ashlar.metadata.model.VolumeFault;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Computes the condition of one volume, extent by extent. Used once. */
+final class Examination {
+
+    private record Found(Set<ServerId> servers, List<MirrorId> mirrors) {}
+
+    private final Health health;
+    private final VolumeRow volume;
+    private final Map<VolumeFault.Kind, Found> found = new EnumMap<>(VolumeFault.Kind.class);
+    private int inSync = Integer.MAX_VALUE;
+    private int usable = Integer.MAX_VALUE;
+    private Margin reads = Margin.UNLIMITED;
+    private Margin writes = Margin.UNLIMITED;
+    private boolean marginsKnown = true;
+
+    Examination(Health health, VolumeRow volume) {
+        this.health = health;
+        this.volume = volume;
+    }
+
+    VolumeCondition run() {
+        volume.extents().forEach(id -> examine(health.tables().extents().get(id).orElseThrow()));
+        if (health.hasUnreadableBlock(volume.id())) {
+            add(VolumeFault.Kind.UNREADABLE_BLOCK, List.of());
+        }
+        Dependency needs = health.parentOf(volume).and(health.keys().of(volume));
+        List<VolumeFault> faults = new ArrayList<>(needs.faults());
+        RewriteRow.describe(volume)
+                .ifPresent(what ->
+                        faults.add(VolumeFault.of(VolumeFault.Kind.REWRITE, List.of(), what)));
+        found.forEach((kind, all) ->
+                faults.add(new VolumeFault(kind, List.copyOf(all.servers), all.mirrors, "")));
+        faults.sort(Comparator.comparing(VolumeFault::kind));
+        return new VolumeCondition(
+                volume.id(),
+                inSync,
+                usable,
+                faults,
+                needs.margin().filter(_ -> marginsKnown).map(this::tolerance));
+    }
+
+    private FailureTolerance tolerance(Margin needs) {
+        Margin least = reads.min(needs).min(health.machines().quorum());
+        return new FailureTolerance(
+                least.failures(),
+                least.min(writes).failures(),
+                least.limit(),
+                least.critical().stream().sorted().toList(),
+                health.machines().sparePeers());
+    }
+
+    private void examine(ExtentRow extent) {
+        ExtentMembers members = ExtentMembers.of(health.tables(), health.states(), extent);
+        Set<ServerId> copies = ExtentMembers.servers(members.kept());
+        usable = Math.min(usable, copies.size());
+        inSync =
+                Math.min(
+                        inSync,
+                        extent.retiring().isEmpty()
+                                ? extent.current().size()
+                                : Availability.copies(health.tables(), extent.current().stream()));
+        addUnusable(extent, members);
+        if (members.recoverable() == Verdict.NO) {
+            addOutage(members);
+            marginsKnown = false;
+            return;
+        }
+        if (members.recoverable() == Verdict.UNKNOWN) {
+            add(VolumeFault.Kind.UNREPORTED, members.unreported());
+        }
+        if (!volume.deleted()) {
+            examineWrites(members, copies);
+        }
+        marginsKnown &= members.unreported().isEmpty();
+        Machines machines = health.machines();
+        writes =
+                writes.min(
+                        machines.margin(
+                                copies,
+                                volume.policy().minCopies(),
+                                FailureTolerance.Limit.MIRRORS));
+        // A takeover without a trusted member needs all members.
+        Set<ServerId> needed =
+                members.trusted().isEmpty() ? ExtentMembers.servers(members.reachable()) : copies;
+        reads =
+                reads.min(
+                        machines.margin(
+                                needed,
+                                members.trusted().isEmpty() ? needed.size() : 1,
+                                FailureTolerance.Limit.MIRRORS));
+    }
+
+    private void addOutage(ExtentMembers members) {
+        if (members.suspect().isEmpty()) {
+            add(VolumeFault.Kind.NO_MIRROR, members.absent());
+        } else {
+            add(VolumeFault.Kind.POWER_LOSS, members.absent())
+                    .mirrors
+                    .add(members.suspect().getFirst().mirror());
+        }
+    }
+
+    private void examineWrites(ExtentMembers members, Set<ServerId> copies) {
+        VolumePolicy policy = volume.policy();
+        if (copies.size() < policy.minCopies()) {
+            add(VolumeFault.Kind.TOO_FEW_COPIES, List.of());
+        } else if (policy.minCopies() > 1
+                && ExtentMembers.servers(members.trusted()).size() < policy.minCopies()) {
+            add(VolumeFault.Kind.WRITES_UNREPORTED, members.unreported());
+        }
+        for (LocationRow at : members.trusted().isEmpty() ? members.reachable() : members.kept()) {
+            switch (health.space().on(at.device())) {
+                case NO -> add(VolumeFault.Kind.DEVICE_FULL, List.of(at));
+                case UNKNOWN -> add(VolumeFault.Kind.WRITES_UNREPORTED, List.of(at));
+                case YES -> {}
+            }
+        }
+        for (LocationRow at : members.absent()) {
+            if (members.kept().size() < policy.minInSync()
+                    && health.states().hung().contains(at.device())) {
+                add(VolumeFault.Kind.WAITS_FOR_DEVICE, List.of(at));
+            }
+        }
+    }
+
+    /** Adds the mirrors that the tables alone would show as usable, or as resyncing. */
+    private void addUnusable(ExtentRow extent, ExtentMembers members) {
+        members.suspect().forEach(at -> addMirror(VolumeFault.Kind.SUSPECT, at));
+        if (health.states().hung().isEmpty() && health.leader().cutOff().isEmpty()) {
+            return;
+        }
+        for (MirrorId mirror : extent.mirrors()) {
+            LocationRow at = health.tables().locations().get(mirror).orElseThrow();
+            if (health.leader().cutOff().contains(at.server())) {
+                addMirror(VolumeFault.Kind.CUT_OFF, at);
+            } else if (health.states().hung().contains(at.device())) {
+                addMirror(VolumeFault.Kind.HUNG, at);
+            }
+        }
+    }
+
+    private void addMirror(VolumeFault.Kind kind, LocationRow at) {
+        add(kind, List.of(at)).mirrors.add(at.mirror());
+    }
+
+    private Found add(VolumeFault.Kind kind, List<LocationRow> where) {
+        Found all = found.computeIfAbsent(kind, _ -> new Found(new TreeSet<>(), new ArrayList<>()));
+        where.forEach(at -> all.servers.add(at.server()));
+        return all;
+    }
+}

@@ -1,0 +1,65 @@
+package io.ashlar.metadata.catalog.health;
+
+import io.ashlar.common.crypt.MasterId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.catalog.rules.KeyHolders;
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.Usage;
+import io.ashlar.metadata.table.Schema;
+import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The master keys that volumes need, with the number of those volumes. */
+record KeyUse(Map<MasterId, Long> volumes) {
+
+    static KeyUse of(TablesView tables) {
+        Map<MasterId, Long> volumes = new LinkedHashMap<>();
+        tables.table(Schema.KEY_USE)
+                .scan((master, count) -> volumes.put(MasterId.parse(master), count));
+        return new KeyUse(volumes);
+    }
+
+    /**
+     * Describes each server that lacks a key and stores mirrors, or has other keys. A server with
+     * neither was not meant to serve encrypted volumes.
+     */
+    List<Problem> problems(Health health) {
+        List<Problem> problems = new ArrayList<>();
+        new TreeMap<>(health.leader().reports())
+                .forEach((server, report) -> {
+                    volumes.forEach((master, count) -> {
+                        if (!KeyHolders.has(report, master)
+                                && (!report.masterKeys().isEmpty()
+                                        || storesMirrors(health.tables(), server))) {
+                            problems.add(describe(server, master, count));
+                        }
+                    });
+                });
+        return problems;
+    }
+
+    private static boolean storesMirrors(TablesView tables, ServerId server) {
+        return tables.devices().rows().stream()
+                .filter(device -> device.server().equals(server))
+                .anyMatch(
+                        device -> tables.usage().get(device.id()).orElse(Usage.NONE).mirrors() > 0);
+    }
+
+    private static Problem describe(ServerId server, MasterId master, long volumes) {
+        return new Problem(
+                Problem.KEY_MISSING,
+                server.name(),
+                "server '%s' lacks master key '%s' (%s), so it cannot take over %s: add the key to its --master-key file, and reload the server"
+                        .formatted(
+                                server,
+                                master.name(),
+                                master.print(),
+                                volumes == 1
+                                        ? "1 encrypted volume"
+                                        : volumes + " encrypted volumes"));
+    }
+}

@@ -1,0 +1,96 @@
+package io.ashlar.metadata.catalog.health;
+
+import io.ashlar.metadata.catalog.rules.ExtentMembers;
+import io.ashlar.metadata.catalog.rules.MirrorStates;
+import io.ashlar.metadata.catalog.rules.VolumeNames;
+import io.ashlar.metadata.model.ExtentCut;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.FailureTolerance;
+import io.ashlar.metadata.model.Origin;
+import io.ashlar.metadata.model.SnapshotKey;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeFault;
+import io.ashlar.metadata.table.TablesView;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Examines the snapshots from which clones read. Reading a snapshot needs no takeover, so any
+ * reachable in-sync mirror serves it, also a suspect one. Results are cached, because many clones
+ * share a parent.
+ */
+final class Parents {
+
+    private final TablesView tables;
+    private final MirrorStates states;
+    private final Machines machines;
+    private final Map<SnapshotKey, Dependency> examined = new HashMap<>();
+
+    Parents(TablesView tables, MirrorStates states, Machines machines) {
+        this.tables = tables;
+        this.states = states;
+        this.machines = machines;
+    }
+
+    /** Returns the state of a parent snapshot and of its ancestors. */
+    Dependency of(Optional<Origin> parent) {
+        if (parent.isEmpty()) {
+            return Dependency.NONE;
+        }
+        SnapshotKey key = parent.get().key();
+        Dependency found = examined.get(key);
+        if (found == null) {
+            SnapshotRow snapshot = tables.snapshots().get(key).orElseThrow();
+            found = examine(snapshot).and(of(snapshot.origin()));
+            examined.put(key, found);
+        }
+        return found;
+    }
+
+    private Dependency examine(SnapshotRow snapshot) {
+        String name =
+                VolumeNames.of(tables, tables.volumes().get(snapshot.volume()).orElseThrow())
+                        + "@"
+                        + snapshot.name();
+        return snapshot.cuts().stream()
+                .map(cut -> examine(cut, name))
+                .reduce(Dependency.NONE, Dependency::and);
+    }
+
+    private Dependency examine(ExtentCut cut, String name) {
+        ExtentRow extent = tables.extents().get(cut.extent()).orElseThrow();
+        ExtentMembers members = ExtentMembers.of(tables, states, extent);
+        if (members.reachable().isEmpty()) {
+            boolean stale =
+                    extent.mirrors().stream()
+                            .map(mirror -> tables.locations().get(mirror).orElseThrow())
+                            .anyMatch(at -> states.of(at) != MirrorStates.State.UNREACHABLE);
+            return Dependency.of(
+                    VolumeFault.of(
+                            stale ? VolumeFault.Kind.PARENT_STALE : VolumeFault.Kind.NO_PARENT,
+                            ExtentMembers.servers(members.absent()),
+                            name));
+        }
+        if (mayBeLost(extent, cut)) {
+            return Dependency.of(
+                    VolumeFault.of(VolumeFault.Kind.PARENT_OVERRIDDEN, List.of(), name));
+        }
+        return Dependency.of(
+                machines.margin(
+                        ExtentMembers.servers(members.reachable()),
+                        1,
+                        FailureTolerance.Limit.PARENT));
+    }
+
+    /** Whether an override has taken the extent back to before a snapshot point, or still may. */
+    private static boolean mayBeLost(ExtentRow extent, ExtentCut cut) {
+        return extent.overrides().stream().anyMatch(made -> made.epoch() > cut.epoch())
+                && (extent.overridden()
+                        || extent.history().stream()
+                                .anyMatch(start ->
+                                        start.epoch() > cut.epoch()
+                                                && start.firstSeq() <= cut.seq()));
+    }
+}

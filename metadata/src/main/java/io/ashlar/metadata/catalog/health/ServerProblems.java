@@ -1,0 +1,69 @@
+package io.ashlar.metadata.catalog.health;
+
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.Verdict;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/** Describes the full and the hung devices, and the metadata peers that are down. */
+final class ServerProblems {
+
+    /** The most devices whose largest users are named. Finding them reads all their mirrors. */
+    private static final int MAX_WITH_USERS = 10;
+
+    private ServerProblems() {}
+
+    /** {@code users} names what takes the space of a device. */
+    static List<Problem> find(Health health, Function<DeviceId, String> users) {
+        List<Problem> problems = new ArrayList<>();
+        for (DeviceRow device : health.tables().devices().rows()) {
+            if (health.states().hung().contains(device.id())) {
+                problems.add(hung(device));
+            } else if (!health.missingDevices().contains(device.id())
+                    && health.space().on(device.id()) == Verdict.NO) {
+                problems.add(
+                        full(
+                                device,
+                                problems.size() < MAX_WITH_USERS
+                                        ? "; " + users.apply(device.id())
+                                        : ""));
+            }
+        }
+        health.peersDown().stream()
+                .sorted()
+                .forEach(peer -> problems.add(down(peer, health.machines().sparePeers())));
+        return problems;
+    }
+
+    private static Problem hung(DeviceRow device) {
+        return new Problem(
+                Problem.DEVICE_HUNG,
+                device.server().name(),
+                "device %s of server '%s' has stopped completing requests: check its disk, and stop the server if the disk does not recover"
+                        .formatted(device.path(), device.server()));
+    }
+
+    private static Problem full(DeviceRow device, String users) {
+        return new Problem(
+                Problem.DEVICE_FULL,
+                device.server() + ":" + device.path(),
+                "device %s of server '%s' is full, so writes to the volumes with a mirror on it fail: add a device, or trim or delete volumes or snapshots%s"
+                        .formatted(device.path(), device.server(), users));
+    }
+
+    private static Problem down(String peer, int spare) {
+        int at = peer.lastIndexOf('@');
+        return new Problem(
+                Problem.PEER_DOWN,
+                at < 0 ? peer : peer.substring(0, at),
+                "metadata peer %s does not answer the leader%s: start it again"
+                        .formatted(
+                                peer,
+                                spare == 0
+                                        ? ", and the group loses its quorum if one more fails"
+                                        : ""));
+    }
+}

@@ -1,0 +1,117 @@
+package io.ashlar.metadata.catalog.health;
+
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.catalog.rules.Placement;
+import io.ashlar.metadata.catalog.rules.VolumeNames;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.VolumeCondition;
+import io.ashlar.metadata.model.VolumeFault;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
+
+/** Describes the problems of single volumes. */
+final class VolumeProblems {
+
+    private final Health health;
+    private final TablesView tables;
+
+    VolumeProblems(Health health) {
+        this.health = health;
+        this.tables = health.tables();
+    }
+
+    Optional<Problem> unavailable(VolumeRow volume) {
+        String name = VolumeNames.of(tables, volume);
+        return health.of(volume)
+                .outage()
+                .map(fault ->
+                        new Problem(
+                                Problem.UNAVAILABLE,
+                                name,
+                                "%s is unavailable: %s; %s"
+                                        .formatted(
+                                                subject(volume, name),
+                                                fault.cause(),
+                                                fault.remedy(name))));
+    }
+
+    Problem writesWait(VolumeRow volume) {
+        int copies = health.of(volume).usable();
+        return new Problem(
+                Problem.WRITES_WAIT,
+                volume.name(),
+                "writes to volume '%s' wait: it has %d of the %d in-sync copies that it requires; bring back its other mirrors, or accept the risk with 'ashlar volume set %s --min-copies %d'"
+                        .formatted(
+                                volume.name(),
+                                copies,
+                                volume.policy().minCopies(),
+                                volume.name(),
+                                copies));
+    }
+
+    Problem degraded(VolumeRow volume) {
+        VolumeCondition condition = health.of(volume);
+        String causes =
+                cause(
+                                "rolled back to an older state",
+                                servers(
+                                        volume,
+                                        (extent, at) -> extent.rolledBack().contains(at.mirror())))
+                        + cause(
+                                "lost power",
+                                condition
+                                        .fault(VolumeFault.Kind.SUSPECT)
+                                        .map(VolumeFault::servers)
+                                        .orElse(List.of()))
+                        + cause(
+                                "not reachable",
+                                servers(
+                                        volume,
+                                        (extent, at) ->
+                                                health.missingDevices().contains(at.device())
+                                                        && !extent.retiring()
+                                                                .contains(at.mirror())));
+        String name = VolumeNames.of(tables, volume);
+        return new Problem(
+                Problem.DEGRADED,
+                name,
+                "%s has %d of %d mirrors%s"
+                        .formatted(
+                                subject(volume, name),
+                                condition.usable(),
+                                volume.policy().mirrors(),
+                                causes.isEmpty() ? "; the others are being resynced" : causes));
+    }
+
+    private static String subject(VolumeRow volume, String name) {
+        return volume.deleted()
+                ? "deleted volume '" + name + "', which is kept for its snapshots or their clones,"
+                : "volume '" + name + "'";
+    }
+
+    private static String cause(String what, List<ServerId> servers) {
+        return servers.isEmpty()
+                ? ""
+                : "; " + what + ": " + Placement.names(new TreeSet<>(servers));
+    }
+
+    private List<ServerId> servers(VolumeRow volume, BiPredicate<ExtentRow, LocationRow> wanted) {
+        List<ServerId> servers = new ArrayList<>();
+        for (ExtentId id : volume.extents()) {
+            ExtentRow extent = tables.extents().get(id).orElseThrow();
+            extent.mirrors().stream()
+                    .map(mirror -> tables.locations().get(mirror).orElseThrow())
+                    .filter(at -> wanted.test(extent, at))
+                    .forEach(at -> servers.add(at.server()));
+        }
+        return servers;
+    }
+}

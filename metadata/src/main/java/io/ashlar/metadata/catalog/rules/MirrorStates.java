@@ -1,0 +1,97 @@
+package io.ashlar.metadata.catalog.rules;
+
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.metadata.model.DeviceChecks;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.table.TablesView;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Says what a takeover would find at each mirror, from the tables and the servers' reports. It
+ * reads them once, so that many mirrors can then be checked cheaply.
+ */
+public final class MirrorStates {
+
+    /** What a takeover would find. */
+    public enum State {
+        TRUSTED,
+        /** It may have lost unflushed writes (guarantee P5 in protocol.md). */
+        SUSPECT,
+        /** It is reachable, but its server has not reported whether it is suspect. */
+        UNREPORTED,
+        UNREACHABLE
+    }
+
+    private final Availability availability;
+    private final Map<DeviceId, DeviceChecks> checked = new HashMap<>();
+    private final Set<DeviceId> hung = new HashSet<>();
+    private final Set<MirrorId> suspects = new HashSet<>();
+    private final Set<DeviceId> missing;
+    private final TablesView tables;
+
+    public MirrorStates(TablesView tables, LeaderView leader) {
+        this.tables = tables;
+        this.availability = new Availability(tables, leader.cutOff());
+        for (ServerReport report : leader.reports().values()) {
+            report.load().deviceChecks().ifPresent(this::add);
+        }
+        hung.removeAll(availability.missing());
+        missing = new HashSet<>(availability.missing());
+        missing.addAll(hung);
+    }
+
+    private void add(DeviceChecks checks) {
+        checks.checked().forEach(device -> checked.put(device, checks));
+        hung.addAll(checks.hung());
+        suspects.addAll(checks.suspects());
+    }
+
+    public Availability availability() {
+        return availability;
+    }
+
+    public State of(LocationRow at) {
+        if (missing.contains(at.device())) {
+            return State.UNREACHABLE;
+        }
+        DeviceChecks checks = checked.get(at.device());
+        if (checks == null || !checks.covers(at.mirror())) {
+            return State.UNREPORTED;
+        }
+        return suspects.contains(at.mirror()) ? State.SUSPECT : State.TRUSTED;
+    }
+
+    /** Whether a mirror is reachable, and not known to be suspect. */
+    public boolean isCopy(MirrorId mirror) {
+        State state = of(tables.locations().get(mirror).orElseThrow());
+        return state == State.TRUSTED || state == State.UNREPORTED;
+    }
+
+    /** Returns the devices whose mirrors are unreachable, including the hung ones. */
+    public Set<DeviceId> missing() {
+        return missing;
+    }
+
+    /** Returns the devices of reachable servers that have stopped completing requests. */
+    public Set<DeviceId> hung() {
+        return hung;
+    }
+
+    /** Returns the extents with a reachable, suspect in-sync mirror, in the order of their ids. */
+    public Stream<ExtentRow> suspectExtents() {
+        return suspects.stream()
+                .flatMap(mirror -> tables.locations().get(mirror).stream())
+                .map(LocationRow::extent)
+                .sorted()
+                .distinct()
+                .map(id -> tables.extents().get(id).orElseThrow())
+                .filter(extent -> !ExtentMembers.of(tables, this, extent).suspect().isEmpty());
+    }
+}

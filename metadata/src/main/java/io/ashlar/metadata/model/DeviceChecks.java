@@ -1,0 +1,38 @@
+package io.ashlar.metadata.model;
+
+import io.ashlar.common.api.Internal;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.MirrorId;
+import java.util.List;
+
+/**
+ * The part of a {@link ServerLoad} that says which of the server's mirrors a takeover can use.
+ *
+ * @param checked the open devices that this process has checked for a rollback
+ * @param hung the devices that have stopped completing requests
+ * @param suspects the mirrors that may have lost unflushed writes, in the order of their ids; the
+ *     first {@link #MAX_SUSPECTS} if there are more
+ */
+@Internal
+public record DeviceChecks(List<DeviceId> checked, List<DeviceId> hung, List<MirrorId> suspects) {
+
+    /** The maximum number of suspect mirrors in a report, which bounds the size of a heartbeat. */
+    public static final int MAX_SUSPECTS = 16_384;
+
+    /** Copies the lists. */
+    public DeviceChecks {
+        checked = List.copyOf(checked);
+        hung = List.copyOf(hung);
+        suspects = List.copyOf(suspects);
+    }
+
+    /** Whether the mirror would be listed if it were suspect. */
+    public boolean covers(MirrorId mirror) {
+        return isComplete() || mirror.value() <= suspects.getLast().value();
+    }
+
+    /** Whether all suspect mirrors are listed. */
+    public boolean isComplete() {
+        return suspects.size() < MAX_SUSPECTS;
+    }
+}

@@ -1,0 +1,16 @@
+package io.ashlar.metadata.model;
+
+import io.ashlar.common.api.Internal;
+
+/** An answer that may be unknown, from the best to the worst. */
+@Internal
+public enum Verdict {
+    YES,
+    UNKNOWN,
+    NO;
+
+    /** Returns the answer to both questions together. */
+    public Verdict and(Verdict other) {
+        return compareTo(other) >= 0 ? this : other;
+    }
+}

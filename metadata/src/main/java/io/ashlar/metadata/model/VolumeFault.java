@@ -1,0 +1,156 @@
+package io.ashlar.metadata.model;
+
+import io.ashlar.common.api.Internal;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.ServerId;
+import java.util.Collection;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * A reason why a volume cannot be read or written, may not be, or lacks a mirror although the
+ * tables show it as in sync.
+ *
+ * @param servers the servers concerned, sorted by name
+ * @param mirrors the mirrors concerned, for the kinds that say so
+ * @param subject the name of the snapshot or master key concerned, if there is one
+ */
+@Internal
+public record VolumeFault(
+        Kind kind, List<ServerId> servers, List<MirrorId> mirrors, String subject) {
+
+    /** The kinds of faults, the most severe first, with their effect on reads and writes. */
+    public enum Kind {
+        /** An extent has no reachable in-sync mirror. */
+        NO_MIRROR(Verdict.NO, Verdict.NO),
+        /**
+         * The reachable in-sync mirrors of an extent have all lost power, so its takeover waits for
+         * the others (P5). The fault lists one reachable mirror of each such extent.
+         */
+        POWER_LOSS(Verdict.NO, Verdict.NO),
+        /** No mirror is reachable of an extent of a snapshot from which the clone reads. */
+        NO_PARENT(Verdict.NO, Verdict.NO),
+        /** No reachable server has the master key. */
+        NO_KEY(Verdict.NO, Verdict.NO),
+        /** A revert, restore or import has not ended. */
+        REWRITE(Verdict.NO, Verdict.NO),
+        /** A resync or a flatten has found a block that no mirror can read. */
+        UNREADABLE_BLOCK(Verdict.NO, Verdict.YES),
+        /**
+         * A mirror on a hung device cannot be removed, because of the minimum of in-sync mirrors.
+         */
+        WAITS_FOR_DEVICE(Verdict.UNKNOWN, Verdict.NO),
+        TOO_FEW_COPIES(Verdict.YES, Verdict.NO),
+        DEVICE_FULL(Verdict.YES, Verdict.NO),
+        /** Only out-of-sync mirrors of a parent are reachable. They may lack the snapshot. */
+        PARENT_STALE(Verdict.UNKNOWN, Verdict.UNKNOWN),
+        /** An override has promoted a mirror of a parent that may lack the snapshot. */
+        PARENT_OVERRIDDEN(Verdict.UNKNOWN, Verdict.UNKNOWN),
+        /** Reads depend on something that a server has not reported. */
+        UNREPORTED(Verdict.UNKNOWN, Verdict.UNKNOWN),
+        /** Writes depend on something that a server has not reported. */
+        WRITES_UNREPORTED(Verdict.YES, Verdict.UNKNOWN),
+        /** The listed in-sync mirrors have lost power, and have not been resynced since. */
+        SUSPECT(Verdict.YES, Verdict.YES),
+        /** The listed mirrors are on live servers that most other servers cannot reach. */
+        CUT_OFF(Verdict.YES, Verdict.YES),
+        /** The listed mirrors are on devices that have stopped completing requests. */
+        HUNG(Verdict.YES, Verdict.YES);
+
+        private final Verdict reads;
+        private final Verdict writes;
+
+        Kind(Verdict reads, Verdict writes) {
+            this.reads = reads;
+            this.writes = writes;
+        }
+
+        public Verdict reads() {
+            return reads;
+        }
+
+        public Verdict writes() {
+            return writes;
+        }
+
+        /** Whether it makes the volume {@link VolumeState#UNAVAILABLE}. */
+        public boolean unavailable() {
+            return this == NO_MIRROR || this == POWER_LOSS || this == NO_PARENT || this == NO_KEY;
+        }
+    }
+
+    /** Copies the lists. */
+    public VolumeFault {
+        servers = List.copyOf(servers);
+        mirrors = List.copyOf(mirrors);
+    }
+
+    /** Creates a fault without mirrors. */
+    public static VolumeFault of(Kind kind, Collection<ServerId> servers, String subject) {
+        return new VolumeFault(kind, List.copyOf(new TreeSet<>(servers)), List.of(), subject);
+    }
+
+    /** Describes the cause, in a clause whose "it" is the volume. */
+    public String cause() {
+        String where = serverNames();
+        return switch (kind) {
+            case NO_MIRROR -> "no in-sync mirror is reachable; its last writes are on " + where;
+            case POWER_LOSS ->
+                    "its reachable mirrors lost power, so it waits for %s, which may have later writes"
+                            .formatted(where);
+            case NO_PARENT ->
+                    "it reads from snapshot %s, which has no reachable mirror on %s"
+                            .formatted(subject, where);
+            case NO_KEY -> "no reachable server has its master key '" + subject + "'";
+            case REWRITE -> "its " + subject + " has not ended";
+            case UNREADABLE_BLOCK -> "no mirror can read one of its blocks";
+            case WAITS_FOR_DEVICE ->
+                    "a device of %s hangs, and --min-in-sync forbids continuing without it"
+                            .formatted(where);
+            case TOO_FEW_COPIES -> "it has fewer in-sync copies than its --min-copies";
+            case DEVICE_FULL -> "a device with one of its mirrors is full on " + where;
+            case PARENT_STALE ->
+                    "it reads from snapshot %s, whose in-sync mirrors on %s are not reachable; the others may lack it"
+                            .formatted(subject, where);
+            case PARENT_OVERRIDDEN ->
+                    "it reads from snapshot %s, which may have been lost in an override"
+                            .formatted(subject);
+            case UNREPORTED, WRITES_UNREPORTED ->
+                    "the metadata leader has no complete report from " + where;
+            case SUSPECT -> "its mirror on " + where + " lost power, and may lack unflushed writes";
+            case CUT_OFF -> "most other servers cannot reach " + where;
+            case HUNG -> "a device of " + where + " has stopped completing requests";
+        };
+    }
+
+    /** Says what an operator can do, in a clause. */
+    public String remedy(String volume) {
+        String where = serverNames();
+        return switch (kind) {
+            case NO_MIRROR -> "bring back %s, or see 'ashlar explain %s'".formatted(where, volume);
+            case POWER_LOSS ->
+                    "bring back %s, or run 'ashlar resume', an override that gives up only unflushed writes"
+                            .formatted(where);
+            case NO_PARENT, PARENT_STALE -> "bring back " + where;
+            case NO_KEY -> "add the key to the servers' --master-key file, and reload them";
+            case REWRITE -> "see 'ashlar rewrite list'";
+            case UNREADABLE_BLOCK, DEVICE_FULL, TOO_FEW_COPIES ->
+                    "see 'ashlar explain " + volume + "'";
+            case WAITS_FOR_DEVICE, HUNG ->
+                    "check the disk, and stop " + where + " if the disk does not recover";
+            case PARENT_OVERRIDDEN ->
+                    "run 'ashlar volume flatten %s', which fails if an inherited block is lost"
+                            .formatted(volume);
+            case UNREPORTED, WRITES_UNREPORTED ->
+                    "wait a few seconds, and upgrade " + where + " if this lasts";
+            case SUSPECT -> "wait for its resync";
+            case CUT_OFF ->
+                    "check the --peer address, the firewall and the certificate of " + where;
+        };
+    }
+
+    private String serverNames() {
+        return servers.stream().map(ServerId::name).collect(Collectors.joining(" and "));
+    }
+}
