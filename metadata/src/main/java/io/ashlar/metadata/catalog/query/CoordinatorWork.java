@@ -25,10 +25,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Finds volumes with pending work for a coordinator: a resync, a mirror move, an in-sync set that
- * an operator has replaced, a requested snapshot, a deleted volume to trim, or a clone that must
- * copy blocks from its parent snapshot. If such a volume has no coordinator, a server must take it
- * over. Otherwise its coordinator must reread the volume's metadata to learn of the work.
+ * Finds volumes with pending work for a coordinator: a resync, also of an in-sync mirror that lost
+ * power, a mirror move, an in-sync set that an operator has replaced, a requested snapshot, a
+ * deleted volume to trim, or a clone that must copy blocks from its parent snapshot. If such a
+ * volume has no coordinator, a server must take it over. Otherwise its coordinator must reread the
+ * volume's metadata to learn of the work.
  */
 public final class CoordinatorWork {
 
@@ -42,10 +43,18 @@ public final class CoordinatorWork {
             TablesView tables, LeaderView leader, ServerId server) {
         Set<VolumeId> snapshotting = withPlannedSnapshots(tables);
         Availability availability = new Availability(tables, leader.cutOff());
-        return unsettled(tables, snapshotting)
-                .filter(volume ->
-                        candidateCoordinator(tables, leader, availability, volume, snapshotting)
-                                .equals(Optional.of(server)))
+        Stream<VolumeRow> unsettled =
+                unsettled(tables, snapshotting)
+                        .filter(volume ->
+                                candidateCoordinator(
+                                                tables, leader, availability, volume, snapshotting)
+                                        .equals(Optional.of(server)));
+        return Stream.concat(
+                        unsettled,
+                        SuspectRecovery.due(tables, leader)
+                                .getOrDefault(server, List.of())
+                                .stream())
+                .distinct()
                 .toList();
     }
 
@@ -67,6 +76,7 @@ public final class CoordinatorWork {
                             .ifPresent(holder -> servers.add(holder.server()));
                 });
         RecoveryRule.candidates(tables).forEach(at -> servers.add(at.server()));
+        servers.addAll(SuspectRecovery.due(tables, leader).keySet());
         return servers;
     }
 
@@ -77,7 +87,7 @@ public final class CoordinatorWork {
         return unsettled.stream().map(id -> tables.volumes().get(id).orElseThrow());
     }
 
-    private static boolean uncoordinated(TablesView tables, VolumeRow volume) {
+    static boolean uncoordinated(TablesView tables, VolumeRow volume) {
         return LeaseRule.basis(tables, volume.lease()).isPresent();
     }
 
@@ -122,18 +132,28 @@ public final class CoordinatorWork {
                             .map(at -> tables.servers().get(at).orElseThrow())
                             .toList();
             if (!members.isEmpty()) {
-                Predicate<ServerRow> able =
-                        row ->
-                                availability.has(row.id())
-                                        && KeyHolders.canServe(leader.reports(), volume, row.id());
-                // Mirrors are placed and moved regardless of which servers have the master key.
-                List<ServerRow> candidates =
-                        members.stream().anyMatch(able) ? members : tables.servers().rows();
-                return new CoordinatorChoice(volume.id(), Optional.empty(), Set.of())
-                        .best(candidates.stream().filter(able).toList());
+                return choose(tables, leader, availability, volume, members);
             }
         }
         return Optional.empty();
+    }
+
+    /** Chooses one of these servers, or another one if none of them has the master key. */
+    static Optional<ServerId> choose(
+            TablesView tables,
+            LeaderView leader,
+            Availability availability,
+            VolumeRow volume,
+            List<ServerRow> members) {
+        Predicate<ServerRow> able =
+                row ->
+                        availability.has(row.id())
+                                && KeyHolders.canServe(leader.reports(), volume, row.id());
+        // Mirrors are placed and moved regardless of which servers have the master key.
+        List<ServerRow> candidates =
+                members.stream().anyMatch(able) ? members : tables.servers().rows();
+        return new CoordinatorChoice(volume.id(), Optional.empty(), Set.of())
+                .best(candidates.stream().filter(able).toList());
     }
 
     /** Whether any server would trim a deleted volume, and the metadata peers can record that. */

@@ -4,7 +4,10 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.catalog.Agenda;
 import io.ashlar.metadata.catalog.Observed;
+import io.ashlar.metadata.model.DeviceChecks;
 import io.ashlar.metadata.store.LiveTables;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -30,8 +33,18 @@ public final class AgendaUpdater implements AutoCloseable {
     private final ExecutorService worker;
     private volatile Optional<Agenda> agenda = Optional.empty();
 
+    /** The agenda also depends on which mirrors are suspect. */
+    private record Inputs(Agenda.Basis basis, Map<ServerId, Optional<DeviceChecks>> checks) {
+        static Inputs of(long appliedIndex, Observed observed) {
+            Map<ServerId, Optional<DeviceChecks>> checks = new HashMap<>();
+            observed.reports()
+                    .forEach((server, report) -> checks.put(server, report.load().deviceChecks()));
+            return new Inputs(Agenda.Basis.of(appliedIndex, observed), checks);
+        }
+    }
+
     /** The inputs of the agenda or of the running pass; empty if a new pass is needed. */
-    private Optional<Agenda.Basis> basis = Optional.empty();
+    private Optional<Inputs> basis = Optional.empty();
 
     private boolean working;
     private long pausedUntil = System.nanoTime();
@@ -53,7 +66,7 @@ public final class AgendaUpdater implements AutoCloseable {
         if (working || System.nanoTime() - pausedUntil < 0 || worker.isShutdown()) {
             return;
         }
-        Optional<Agenda.Basis> now = Optional.of(Agenda.Basis.of(appliedIndex, observed));
+        Optional<Inputs> now = Optional.of(Inputs.of(appliedIndex, observed));
         if (!now.equals(basis)) {
             worker.execute(() -> pass(tables, appliedIndex, observed));
             basis = now;

@@ -1,0 +1,483 @@
+package io.ashlar.metadata.catalog;
+
+import static io.ashlar.metadata.catalog.Cluster.GIB;
+import static io.ashlar.metadata.catalog.Cluster.device;
+import static io.ashlar.metadata.catalog.Cluster.holder;
+import static io.ashlar.metadata.catalog.Cluster.server;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.crypt.MasterId;
+import io.ashlar.common.crypt.WrappedKey;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.VolumeSelection;
+import io.ashlar.metadata.catalog.rules.MaintenanceRule;
+import io.ashlar.metadata.model.DeviceChecks;
+import io.ashlar.metadata.model.FailureTolerance;
+import io.ashlar.metadata.model.FailureTolerance.Limit;
+import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.MaintenanceWindow;
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.Verdict;
+import io.ashlar.metadata.model.VolumeCondition;
+import io.ashlar.metadata.model.VolumeFault;
+import io.ashlar.metadata.model.VolumeFault.Kind;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeState;
+import io.ashlar.metadata.model.VolumeView;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the model of health. The simulator compares it with what clients get. */
+class HealthTest {
+
+    private static final MasterId MASTER = new MasterId("2026", "0123456789abcdef");
+
+    private final Catalog catalog = Cluster.catalog(3);
+    private final Map<Integer, ServerReport> reports = new HashMap<>();
+    private final Set<Integer> down = new HashSet<>();
+
+    @BeforeEach
+    void everyServerReports() {
+        for (int n = 1; n <= 3; n++) {
+            free(n, GIB);
+            checks(n, List.of(), List.of());
+            keys(n, Set.of(MASTER));
+        }
+    }
+
+    private void report(int n, UnaryOperator<ServerReport> change) {
+        reports.put(n, change.apply(reports.getOrDefault(n, ServerReport.NONE)));
+        catalog.ask(new Query.Heartbeat(server(n), 1, reports.get(n)));
+    }
+
+    private void free(int n, long bytes) {
+        report(
+                n,
+                old ->
+                        new ServerReport(
+                                        "",
+                                        List.of(),
+                                        List.of(
+                                                new ServerReport.DeviceSpace(
+                                                        device(n), GIB, bytes)))
+                                .withAbilities(ServerReport.ABILITIES)
+                                .withMasterKeys(old.masterKeys())
+                                .withLoad(old.load()));
+    }
+
+    private void checks(int n, List<DeviceId> hung, List<MirrorId> suspects) {
+        report(
+                n,
+                old ->
+                        old.withLoad(
+                                old.load()
+                                        .withDeviceChecks(
+                                                new DeviceChecks(
+                                                        List.of(device(n)), hung, suspects))));
+    }
+
+    private void keys(int n, Set<MasterId> keys) {
+        report(n, old -> old.withMasterKeys(keys));
+    }
+
+    private void losePower(int... servers) {
+        for (int n : servers) {
+            checks(
+                    n,
+                    List.of(),
+                    catalog.tables().locations().rows().stream()
+                            .filter(at -> at.server().equals(server(n)))
+                            .map(LocationRow::mirror)
+                            .toList());
+        }
+    }
+
+    private void expire(int n) {
+        down.add(n);
+        submit(new Command.ExpireServer(server(n), 1));
+    }
+
+    private Answer submit(Command command) {
+        Answer answer = catalog.submit(command);
+        assertFalse(answer instanceof Answer.Rejected, answer::toString);
+        return answer;
+    }
+
+    private VolumeView create(String name, VolumePolicy policy) {
+        return Cluster.view(
+                submit(
+                        new Command.CreateVolume(
+                                UUID.randomUUID(), name, 2 << 20, 1 << 20, policy)));
+    }
+
+    private VolumeView create(String name, int mirrors) {
+        return create(name, new VolumePolicy(mirrors, 1));
+    }
+
+    private VolumeView encrypted(String name) {
+        return create(
+                name,
+                new VolumePolicy(3, 1)
+                        .withKey(
+                                Optional.of(
+                                        new WrappedKey(UUID.randomUUID(), MASTER, "c2VhbGVk"))));
+    }
+
+    private VolumeView cloneOf(VolumeView parent, String name, int mirrors) {
+        VolumeRow row = parent.volume();
+        Answer planned =
+                submit(
+                        new Command.PlanSnapshots(
+                                UUID.randomUUID(),
+                                List.of(new Command.WantedSnapshot(row.name(), "s")),
+                                0));
+        submit(new Command.AcquireLease(row.id(), holder(1, 1), false));
+        submit(
+                new Command.SnapshotTaken(
+                        row.id(),
+                        ((Answer.Snapshots) planned).snapshots().getFirst().id(),
+                        1,
+                        Cluster.cuts(row, 1, 1)));
+        submit(new Command.ReleaseLease(row.id(), holder(1, 1), 1));
+        return Cluster.view(
+                submit(
+                        new Command.CloneSnapshot(
+                                UUID.randomUUID(),
+                                row.name(),
+                                "s",
+                                name,
+                                0,
+                                new VolumePolicy(mirrors, 1))));
+    }
+
+    private static int serverOfFirstMirror(VolumeView view) {
+        ServerId server =
+                Objects.requireNonNull(
+                                view.locations()
+                                        .get(view.extents().getFirst().mirrors().getFirst()))
+                        .server();
+        return IntStream.rangeClosed(1, 3)
+                .filter(n -> server(n).equals(server))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private VolumeCondition condition(VolumeView view) {
+        return ((Answer.Conditions)
+                        catalog.ask(new Query.ShowConditions(List.of(view.volume().id()))))
+                .conditions()
+                .getFirst();
+    }
+
+    private List<Kind> faults(VolumeView view) {
+        return condition(view).faults().stream().map(VolumeFault::kind).toList();
+    }
+
+    private FailureTolerance tolerance(VolumeView view) {
+        return condition(view).tolerance().orElseThrow();
+    }
+
+    private Answer.Status status() {
+        return (Answer.Status) catalog.ask(new Query.ShowStatus());
+    }
+
+    private List<String> problems(String kind) {
+        return status().problems().stream()
+                .filter(problem -> problem.kind().equals(kind))
+                .map(Problem::subject)
+                .toList();
+    }
+
+    private List<String> listed(VolumeState state) {
+        Query query =
+                new Query.ListVolumes(true, new VolumeSelection("", Optional.of(state), "", 0));
+        return ((Answer.Volumes) catalog.ask(query))
+                .volumes().stream().map(VolumeRow::name).toList();
+    }
+
+    private List<String> toTakeOver() {
+        return IntStream.rangeClosed(1, 3)
+                .mapToObj(n -> (Answer.Volumes) catalog.ask(new Query.ListNeglected(server(n))))
+                .flatMap(answer -> answer.volumes().stream())
+                .map(VolumeRow::name)
+                .toList();
+    }
+
+    @Test
+    void aHealthyVolumeSurvivesAllButOneOfItsServers() {
+        VolumeView db = create("db", new VolumePolicy(3, 1).withMinCopies(2));
+
+        assertEquals(
+                new VolumeCondition(
+                        db.volume().id(),
+                        3,
+                        3,
+                        List.of(),
+                        Optional.of(new FailureTolerance(2, 1, Limit.MIRRORS, List.of(), 0))),
+                condition(db));
+        assertEquals(List.of(), status().problems());
+    }
+
+    @Test
+    void afterAPowerCutAVolumeWaitsForItsDeadServer() {
+        VolumeView db = create("db", 3);
+        losePower(1, 2);
+        expire(3);
+
+        VolumeFault fault = condition(db).outage().orElseThrow();
+        assertEquals(Kind.POWER_LOSS, fault.kind());
+        assertEquals(List.of(server(3)), fault.servers());
+        assertEquals(2, fault.mirrors().size(), "one for each extent");
+        assertEquals(Optional.empty(), condition(db).tolerance());
+        assertEquals(List.of("db"), listed(VolumeState.UNAVAILABLE));
+        assertEquals(List.of("db"), problems(Problem.UNAVAILABLE));
+        assertEquals(List.of(), toTakeOver(), "the takeover would wait");
+    }
+
+    @Test
+    void aMirrorThatLostPowerIsNoCopyAndIsResyncedWithoutAClient() {
+        VolumeView db = create("db", 3);
+        losePower(1, 2);
+
+        assertEquals(
+                new FailureTolerance(0, 0, Limit.MIRRORS, List.of(server(3)), 0), tolerance(db));
+        assertEquals(List.of("db"), listed(VolumeState.DEGRADED));
+        assertEquals(
+                List.of(1, 2), List.of(status().volumesDegraded(), status().extentsBelowPolicy()));
+        assertEquals(List.of("db"), toTakeOver());
+    }
+
+    @Test
+    void ifAllMirrorsLostPowerTheVolumeNeedsEveryServer() {
+        VolumeView db = create("db", 3);
+        losePower(1, 2, 3);
+
+        assertEquals(Verdict.YES, condition(db).readable());
+        assertEquals(List.of(server(1), server(2), server(3)), tolerance(db).critical());
+        assertEquals(List.of("db"), toTakeOver());
+    }
+
+    @Test
+    void theLastTrustedMirrorMayNotEnterMaintenance() {
+        create("db", 3);
+        MaintenanceRule healthy =
+                new MaintenanceRule(catalog.tables(), group(List.of()).view(), server(3));
+        assertEquals(Optional.empty(), healthy.risk(MaintenanceWindow.Check.SPARE_COPY));
+        losePower(1, 2);
+
+        String risk =
+                new MaintenanceRule(catalog.tables(), group(List.of()).view(), server(3))
+                        .risk(MaintenanceWindow.Check.SPARE_COPY)
+                        .orElseThrow();
+        assertTrue(risk.contains("would keep 0 of 3 copies") && risk.contains("lost power"), risk);
+    }
+
+    @Test
+    void whatNoServerHasReportedIsUnknown() {
+        VolumeView db = create("db", 3);
+        report(1, _ -> ServerReport.NONE);
+        assertEquals(
+                List.of(Verdict.YES, Verdict.UNKNOWN),
+                List.of(condition(db).readable(), condition(db).writable()));
+        assertEquals(Optional.empty(), condition(db).tolerance());
+
+        losePower(2);
+        expire(3);
+        assertEquals(Verdict.UNKNOWN, condition(db).readable());
+    }
+
+    @Test
+    void mirrorsBeyondATruncatedReportAreUnknown() {
+        List<MirrorId> first =
+                LongStream.rangeClosed(1, DeviceChecks.MAX_SUSPECTS)
+                        .mapToObj(MirrorId::new)
+                        .toList();
+        DeviceChecks truncated = new DeviceChecks(List.of(), List.of(), first);
+
+        assertTrue(truncated.covers(first.getLast()));
+        assertFalse(truncated.covers(new MirrorId(DeviceChecks.MAX_SUSPECTS + 1)));
+        assertTrue(
+                new DeviceChecks(List.of(), List.of(), first.subList(0, 9))
+                        .covers(new MirrorId(99)));
+    }
+
+    @Test
+    void aCloneIsOnlyAsAvailableAsItsAncestors() {
+        VolumeView base = create("base", 1);
+        VolumeView leaf = cloneOf(cloneOf(base, "middle", 3), "leaf", 3);
+        assertEquals(
+                List.of(0, Limit.PARENT),
+                List.of(tolerance(leaf).reads(), tolerance(leaf).limit()));
+
+        expire(serverOfFirstMirror(base));
+
+        VolumeFault fault = condition(leaf).outage().orElseThrow();
+        assertEquals(List.of(Kind.NO_PARENT, "base@s"), List.of(fault.kind(), fault.subject()));
+        assertEquals(List.of("base", "leaf", "middle"), listed(VolumeState.UNAVAILABLE));
+        assertEquals(List.of("base", "leaf", "middle"), problems(Problem.UNAVAILABLE));
+    }
+
+    @Test
+    void aCloneOnOtherServersThanItsParentIsCountedAmongManyHealthyVolumes() {
+        VolumeView base = Cluster.view(submit(Cluster.createVolume("base", 1 << 20, 1)));
+        int home = serverOfFirstMirror(base);
+        submit(new Command.DrainServer(server(home), true));
+        cloneOf(base, "clone", 1);
+        IntStream.range(0, 30).forEach(i -> create("v" + i, 2));
+
+        expire(home);
+
+        assertEquals(new Answer.Outages(2, 0), catalog.ask(new Query.CountOutages()));
+    }
+
+    @Test
+    void aParentThatLostPowerStillServesItsSnapshot() {
+        VolumeView base = create("base", 3);
+        losePower(1, 2);
+        VolumeView clone = cloneOf(base, "clone", 3);
+        expire(3);
+
+        assertEquals(List.of(), faults(clone));
+        assertEquals(1, tolerance(clone).reads());
+    }
+
+    @Test
+    void aServerWithoutTheKeyCannotTakeOver() {
+        VolumeView secret = encrypted("secret");
+        keys(1, Set.of());
+        keys(2, Set.of(new MasterId("old", "1111111111111111")));
+
+        assertEquals(
+                new FailureTolerance(0, 0, Limit.KEY, List.of(server(3)), 0), tolerance(secret));
+        assertEquals(List.of(server(1).name(), server(2).name()), problems(Problem.KEY_MISSING));
+
+        keys(3, Set.of());
+        assertEquals(List.of(Kind.NO_KEY), faults(secret));
+        assertEquals(List.of("secret"), problems(Problem.UNAVAILABLE));
+
+        submit(new Command.DeleteVolume("secret", true));
+        assertEquals(List.of(), status().problems());
+    }
+
+    @Test
+    void aFullDeviceStopsWritesOnly() {
+        VolumeView db = create("db", 3);
+        free(2, 1 << 20);
+
+        assertEquals(
+                List.of(Verdict.YES, Verdict.NO),
+                List.of(condition(db).readable(), condition(db).writable()));
+        assertEquals(List.of(server(2) + ":/disk/2"), problems(Problem.DEVICE_FULL));
+        assertEquals(new Answer.Outages(0, 1), catalog.ask(new Query.CountOutages()));
+    }
+
+    @Test
+    void aMirrorOnAHungDeviceIsNotUsable() {
+        VolumeView db = create("db", 3);
+        VolumeView strict = create("strict", new VolumePolicy(3, 3));
+        checks(1, List.of(device(1)), List.of());
+
+        assertEquals(List.of(Kind.HUNG), faults(db));
+        assertEquals(1, tolerance(db).reads());
+        assertEquals(List.of(Kind.WAITS_FOR_DEVICE, Kind.HUNG), faults(strict));
+        assertEquals(List.of(server(1).name()), problems(Problem.DEVICE_HUNG));
+        assertEquals(List.of("db", "strict"), problems(Problem.DEGRADED));
+    }
+
+    private GroupState group(List<String> peers) {
+        Map<ServerId, ServerReport> live = new HashMap<>();
+        reports.forEach((n, report) -> live.put(server(n), report));
+        down.forEach(n -> live.remove(server(n)));
+        return new GroupState(
+                peers, "m1", 0, Duration.ZERO, new Observed(live, Set.of(), Map.of()));
+    }
+
+    private void moveTo(int n, String host) {
+        Command.RegisterServer old = Cluster.register(n, 1);
+        expire(n);
+        down.remove(n);
+        submit(
+                new Command.RegisterServer(
+                        old.server(),
+                        old.identity(),
+                        2,
+                        old.zone(),
+                        new HostPort(host, 7200 + n),
+                        new HostPort(host, 10800 + n),
+                        old.devices()));
+    }
+
+    private FailureTolerance tolerance(VolumeView view, List<String> peers, Set<String> peersDown) {
+        Answer answer =
+                Reader.answer(
+                        catalog.tables(),
+                        group(peers),
+                        () -> peersDown,
+                        new Query.ShowConditions(List.of(view.volume().id())));
+        return ((Answer.Conditions) answer).conditions().getFirst().tolerance().orElseThrow();
+    }
+
+    @Test
+    void aMachineFailsWithAllItsServersAndPeers() {
+        VolumeView db = create("db", 3);
+        IntStream.rangeClosed(1, 3).forEach(n -> moveTo(n, "10.0.0." + n));
+        List<String> apart = List.of("m1@10.0.1.1:7100", "m2@10.0.1.2:7100", "m3@10.0.1.3:7100");
+        List<String> shared = List.of("m1@10.0.0.1:7100", "m2@10.0.0.2:7100", "m3@10.0.0.3:7100");
+
+        assertEquals(
+                new FailureTolerance(2, 2, Limit.MIRRORS, List.of(), 1),
+                tolerance(db, apart, Set.of()));
+        assertEquals(
+                new FailureTolerance(1, 1, Limit.METADATA, List.of(), 1),
+                tolerance(db, shared, Set.of()));
+        Set<String> third = Set.of(shared.getLast());
+        assertEquals(
+                new FailureTolerance(0, 0, Limit.METADATA, List.of(server(1), server(2)), 0),
+                tolerance(db, shared, third));
+        Answer.Status status =
+                (Answer.Status)
+                        Reader.answer(
+                                catalog.tables(),
+                                group(shared),
+                                () -> third,
+                                new Query.ShowStatus());
+        assertEquals(
+                List.of("m3"),
+                status.problems().stream()
+                        .filter(p -> p.kind().equals(Problem.PEER_DOWN))
+                        .map(Problem::subject)
+                        .toList());
+    }
+
+    @Test
+    void twoServersOnOneMachineFailTogether() {
+        VolumeView db = create("db", 3);
+        moveTo(1, "10.0.0.1");
+        moveTo(2, "10.0.0.1");
+        moveTo(3, "10.0.0.3");
+
+        assertEquals(1, tolerance(db, List.of("m1@10.0.1.1:7100"), Set.of()).reads());
+    }
+}
