@@ -6,6 +6,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query.ListServers;
 import io.ashlar.metadata.api.Query.ShowStatus;
+import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.metadata.raft.PeerSurvey;
 import io.ashlar.ops.action.Answers;
@@ -15,6 +16,7 @@ import io.ashlar.ops.doctor.ClusterCheck;
 import io.ashlar.ops.doctor.MachineCheck;
 import io.ashlar.ops.report.ClusterVersions;
 import io.ashlar.ops.report.DoctorReport;
+import io.ashlar.ops.report.StatusReport;
 import io.ashlar.ops.report.VersionedDoctorReport;
 import io.ashlar.ops.report.Warning;
 import java.io.IOException;
@@ -67,7 +69,7 @@ final class DoctorCommand implements Callable<Integer> {
                             metadata ->
                                     new State(
                                             Answers.expect(
-                                                    metadata.ask(new ShowStatus(/* brief= */ true)),
+                                                    metadata.ask(new ShowStatus()),
                                                     Answer.Status.class),
                                             Answers.expect(
                                                     metadata.ask(new ListServers(true)),
@@ -85,6 +87,18 @@ final class DoctorCommand implements Callable<Integer> {
             peers.stream()
                     .filter(peer -> !peer.isReachable() && peer.role() != PeerState.Role.BUSY)
                     .forEach(peer -> problems.add(unreachable(peer)));
+            checked.add("volumes");
+            boolean namesPeer =
+                    problems.stream().anyMatch(problem -> problem.kind().equals("metadata"));
+            StatusReport.of(state.status()).problems().stream()
+                    .filter(problem -> !namesPeer || !problem.kind().equals(Problem.PEER_DOWN))
+                    .filter(problem ->
+                            problems.stream()
+                                    .noneMatch(known ->
+                                            known.kind().equals(problem.kind())
+                                                    && known.subject().equals(problem.subject())))
+                    .toList()
+                    .forEach(problems::add);
         } catch (StorageException e) {
             if (e.code() != ErrorCode.UNAVAILABLE) {
                 throw e;
@@ -102,7 +116,7 @@ final class DoctorCommand implements Callable<Integer> {
                 "metadata peer %s: start it again, or correct --metadata".formatted(peer));
     }
 
-    private static boolean listens(HostPort address) {
+    static boolean listens(HostPort address) {
         try (Socket socket = new Socket()) {
             socket.connect(address.resolve(), TIMEOUT_MILLIS);
             return true;

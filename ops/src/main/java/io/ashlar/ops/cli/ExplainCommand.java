@@ -103,7 +103,8 @@ final class ExplainCommand implements Callable<Integer> {
                                 instanceof Answer.Volume;
         Optional<VolumeView> volume = volumeFirst ? lookup.find(name) : Optional.empty();
         if (volume.isPresent()) {
-            return new ExplainReport(List.of(VolumeDiagnosis.of(volume.get(), cluster)), 0);
+            return new ExplainReport(
+                    List.of(VolumeDiagnosis.ask(metadata, volume.get(), cluster)), 0);
         }
         ServerId server =
                 server(cluster, name)
@@ -116,7 +117,8 @@ final class ExplainCommand implements Callable<Integer> {
                                                 + " 'ashlar server list'"));
         List<VolumeView> volumes = new ArrayList<>(views(metadata, rows(metadata)));
         volumes.addAll(lookup.withoutName());
-        return new ExplainReport(List.of(ServerDiagnosis.of(server, cluster, volumes)), 0);
+        return new ExplainReport(
+                List.of(ServerDiagnosis.ask(metadata, server, cluster, volumes)), 0);
     }
 
     private static Optional<ServerId> server(ClusterTables cluster, String name) {

@@ -1,6 +1,7 @@
 package io.ashlar.ops.cli;
 
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query.ListServers;
 import io.ashlar.metadata.api.Query.ShowStatus;
 import io.ashlar.metadata.raft.PeerState;
@@ -9,6 +10,7 @@ import io.ashlar.ops.action.Answers;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.explain.BalanceSummary;
 import io.ashlar.ops.report.ClusterVersions;
+import io.ashlar.ops.report.OutagesReport;
 import io.ashlar.ops.report.PeerReport;
 import io.ashlar.ops.report.StatusReport;
 import io.ashlar.ops.report.VersionedStatusReport;
@@ -27,6 +29,22 @@ final class StatusCommand implements Runnable {
      */
     private static final long PEER_TIMEOUT_MILLIS = 1_200;
 
+    private record State(
+            Answer.Status status,
+            OutagesReport outages,
+            Answer.Servers servers,
+            Optional<Answer.Balance> balance) {
+        static State ask(MetadataClient metadata) {
+            Answer.Status status =
+                    Answers.expect(metadata.ask(new ShowStatus()), Answer.Status.class);
+            return new State(
+                    status,
+                    OutagesReport.ask(metadata, status),
+                    Answers.expect(metadata.ask(new ListServers(true)), Answer.Servers.class),
+                    BalanceSummary.ask(metadata));
+        }
+    }
+
     private final Session session;
 
     StatusCommand(Session session) {
@@ -36,20 +54,7 @@ final class StatusCommand implements Runnable {
     @Override
     public void run() {
         PeerSurvey survey = session.survey();
-        record State(
-                Answer.Status status, Answer.Servers servers, Optional<Answer.Balance> balance) {}
-        State state =
-                session.withClient(
-                        survey,
-                        metadata ->
-                                new State(
-                                        Answers.expect(
-                                                metadata.ask(new ShowStatus()),
-                                                Answer.Status.class),
-                                        Answers.expect(
-                                                metadata.ask(new ListServers(true)),
-                                                Answer.Servers.class),
-                                        BalanceSummary.ask(metadata)));
+        State state = session.withClient(survey, State::ask);
         Answer.Status status = state.status();
         var _ =
                 survey.over()
@@ -62,6 +67,7 @@ final class StatusCommand implements Runnable {
         session.print(
                 new VersionedStatusReport(
                         report,
+                        state.outages(),
                         ClusterVersions.of(
                                 PeerVersions.ask(session, peers, status), state.servers())));
     }

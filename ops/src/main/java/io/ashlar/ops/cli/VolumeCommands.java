@@ -51,6 +51,7 @@ import io.ashlar.ops.report.OverrideReport;
 import io.ashlar.ops.report.RekeyReport;
 import io.ashlar.ops.report.RenameReport;
 import io.ashlar.ops.report.Report;
+import io.ashlar.ops.report.VolumeListReport;
 import io.ashlar.ops.report.VolumeReport;
 import io.ashlar.ops.report.VolumesReport;
 import java.io.PrintWriter;
@@ -191,38 +192,39 @@ final class VolumeCommands {
         Function<MetadataClient, VolumePages> pages =
                 metadata -> new VolumeLabels(metadata).having(labels);
         if (session.format() == OutputFormat.JSON) {
-            session.withClient(metadata -> streamJson(pages.apply(metadata), wanted));
+            session.withClient(metadata -> streamJson(metadata, pages.apply(metadata), wanted));
         } else if (watch) {
             session.print(
                     watch,
-                    () -> session.withClient(metadata -> all(pages.apply(metadata), wanted)));
+                    () ->
+                            session.withClient(metadata ->
+                                    VolumeListReport.ask(
+                                            metadata, pages.apply(metadata).all(true, wanted))));
         } else {
-            session.withClient(metadata -> stream(pages.apply(metadata), wanted));
+            session.withClient(metadata -> stream(metadata, pages.apply(metadata), wanted));
         }
     }
 
-    private static VolumesReport all(VolumePages pages, VolumeSelection wanted) {
-        return VolumesReport.of(pages.all(true, wanted));
-    }
-
-    private boolean streamJson(VolumePages pages, VolumeSelection wanted) {
+    private boolean streamJson(MetadataClient metadata, VolumePages pages, VolumeSelection wanted) {
         JsonPages json = new JsonPages("volumes");
         String next =
                 pages.each(
                         true,
                         wanted,
-                        page -> session.showPart(json.page(VolumesReport.of(page).volumes())));
+                        page ->
+                                session.showPart(
+                                        json.page(VolumeListReport.ask(metadata, page).volumes())));
         return session.show(json.end(Optional.of(next).filter(name -> !name.isEmpty())));
     }
 
     /** Prints each page of volumes as it arrives. */
-    private String stream(VolumePages pages, VolumeSelection wanted) {
+    private String stream(MetadataClient metadata, VolumePages pages, VolumeSelection wanted) {
         VolumesReport.Listing listing = new VolumesReport.Listing();
         return pages.each(
                 true,
                 wanted,
                 page -> {
-                    String lines = listing.text(VolumesReport.of(page));
+                    String lines = listing.text(VolumeListReport.ask(metadata, page));
                     return lines.isEmpty() || session.show(lines);
                 });
     }

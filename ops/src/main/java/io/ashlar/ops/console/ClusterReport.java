@@ -2,6 +2,7 @@ package io.ashlar.ops.console;
 
 import io.ashlar.ops.report.EventsReport;
 import io.ashlar.ops.report.ExplainReport;
+import io.ashlar.ops.report.OutagesReport;
 import io.ashlar.ops.report.ServersReport;
 import io.ashlar.ops.report.StatusReport;
 import io.ashlar.ops.report.TopReport;
@@ -16,7 +17,8 @@ record ClusterReport(
         ExplainReport explain,
         EventsReport events,
         TopReport top,
-        Unhealthy unhealthy) {
+        Unhealthy unhealthy,
+        OutagesReport outages) {
 
     /** The numbers of volumes in each state other than healthy. */
     record Unhealthy(long unavailable, long degraded) {}

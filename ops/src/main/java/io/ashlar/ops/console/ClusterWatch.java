@@ -7,6 +7,7 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.NewsRow;
+import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.ops.action.Answers;
 import io.ashlar.ops.explain.ClusterTables;
@@ -16,11 +17,12 @@ import io.ashlar.ops.explain.VolumeDiagnosis;
 import io.ashlar.ops.report.EventsReport;
 import io.ashlar.ops.report.ExplainReport;
 import io.ashlar.ops.report.Json;
+import io.ashlar.ops.report.OutagesReport;
 import io.ashlar.ops.report.ServersReport;
 import io.ashlar.ops.report.StatusReport;
 import io.ashlar.ops.report.TopReport;
+import io.ashlar.ops.report.VolumeListReport;
 import io.ashlar.ops.report.VolumeReport;
-import io.ashlar.ops.report.VolumesReport;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -50,7 +52,12 @@ public final class ClusterWatch {
     private record Detail(VolumeReport volume, Explanation explanation) {}
 
     /** The facts whose change makes the cached health of the volumes obsolete at once. */
-    private record Faults(int serversAlive, long devicesOnline, boolean degraded, boolean waiting) {
+    private record Faults(
+            int serversAlive, long devicesOnline, boolean degraded, boolean full, boolean waiting) {
+
+        private static boolean has(Answer.Status status, String kind) {
+            return status.problems().stream().anyMatch(problem -> problem.kind().equals(kind));
+        }
 
         static Faults of(Answer.Status status, Answer.Servers servers) {
             return new Faults(
@@ -58,7 +65,8 @@ public final class ClusterWatch {
                     servers.devices().stream()
                             .filter(device -> device.state() == DeviceState.ONLINE)
                             .count(),
-                    status.extentsBelowPolicy() > 0,
+                    status.extentsBelowPolicy() > 0 || has(status, Problem.UNAVAILABLE),
+                    has(status, Problem.DEVICE_FULL),
                     !Overview.waiting(status).isEmpty());
         }
     }
@@ -76,9 +84,10 @@ public final class ClusterWatch {
 
     // Each of these is written by only one query at a time.
     private volatile View last;
-    private volatile Faults faults = new Faults(0, 0, false, false);
+    private volatile Faults faults = new Faults(0, 0, false, false, false);
     private volatile Set<String> waiting = Set.of();
-    private volatile Content listed = listed(new Answer.Volumes(List.of()));
+    private volatile Content listed =
+            Content.json(Json.line(new VolumeListReport(List.of(), Optional.empty())));
 
     /**
      * Creates the watch without sending a query.
@@ -119,16 +128,14 @@ public final class ClusterWatch {
         return Content.json(Json.line(state));
     }
 
-    private static Content listed(Answer.Volumes volumes) {
-        return Content.json(Json.line(VolumesReport.of(volumes)));
-    }
-
     /** The JSON of a {@link State}. */
     Content state() {
         return latest.get().shown;
     }
 
-    /** The JSON of a {@link VolumesReport} with all volumes. Its memory grows with their number. */
+    /**
+     * The JSON of a {@link VolumeListReport} with all volumes. Its memory grows with their number.
+     */
     Content volumes() {
         return allVolumes.get();
     }
@@ -155,7 +162,11 @@ public final class ClusterWatch {
 
     private Content listAll() {
         try {
-            listed = listed(Answers.volumePages(metadata).all(true));
+            listed =
+                    Content.json(
+                            Json.line(
+                                    VolumeListReport.ask(
+                                            metadata, Answers.volumePages(metadata).all(true))));
         } catch (StorageException _) {
             // The previous list stays, and the state reports the failure.
         }
@@ -217,7 +228,8 @@ public final class ClusterWatch {
                         new ExplainReport(overview.troubles(), overview.unexplained()),
                         events(overview.cluster().history().news()),
                         TopReport.of(servers.reports().values()),
-                        found.counts());
+                        found.counts(),
+                        OutagesReport.ask(metadata, status));
         State state = new State(System.currentTimeMillis(), Optional.empty(), Optional.of(report));
         return new View(state, shown(state), Optional.of(overview.cluster()));
     }
@@ -236,7 +248,7 @@ public final class ClusterWatch {
                                             VolumeReport.of(view)
                                                     .withBackups(metadata)
                                                     .withHosts(view, metadata),
-                                            VolumeDiagnosis.of(view, tables)))
+                                            VolumeDiagnosis.ask(metadata, view, tables)))
                             .map(detail -> Content.json(Json.line(detail)));
             case Answer.Rejected(ErrorCode code, _) when code == ErrorCode.NOT_FOUND ->
                     Optional.empty();

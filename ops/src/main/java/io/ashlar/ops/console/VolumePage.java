@@ -5,6 +5,7 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.report.VolumeListReport;
 import io.ashlar.ops.report.VolumesReport;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ import java.util.stream.Collectors;
  * @param atMillis when the volumes were read, in ms since 1970
  */
 record VolumePage(
-        List<VolumesReport.Volume> volumes,
+        List<VolumeListReport.Row> volumes,
         Map<Long, Long> backups,
         long total,
         long matching,
@@ -48,7 +49,7 @@ record VolumePage(
         List<VolumesReport.Volume> volumes = List.copyOf(found.first.values());
         boolean more = found.skipped + volumes.size() < found.matching;
         return new VolumePage(
-                volumes,
+                VolumeListReport.rows(metadata, volumes),
                 backups(metadata, volumes),
                 found.total,
                 found.matching,

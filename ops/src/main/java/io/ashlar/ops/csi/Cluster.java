@@ -4,6 +4,7 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
 import io.ashlar.metadata.api.Answer;
@@ -11,8 +12,11 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.SnapshotPages;
 import io.ashlar.metadata.api.VolumePages;
+import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.ops.action.ClusterAccess;
+import io.ashlar.ops.explain.Conditions;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The cluster operations that the CSI driver needs. Thread-safe. Refusals are {@code
@@ -26,6 +30,11 @@ public interface Cluster {
     /** Lists volumes page by page. */
     default VolumePages volumes() {
         return new VolumePages(query -> ask(query, Answer.Volumes.class));
+    }
+
+    /** Returns the conditions of listed volumes; none if the leader runs an earlier version. */
+    default Map<VolumeId, VolumeCondition> conditions(Answer.Volumes listed) {
+        return Conditions.of(query -> ask(query, Answer.class), listed);
     }
 
     /** Lists snapshots page by page. */

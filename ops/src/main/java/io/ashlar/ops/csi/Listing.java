@@ -1,11 +1,15 @@
 package io.ashlar.ops.csi;
 
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.Verdict;
+import io.ashlar.metadata.model.VolumeCondition;
+import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
@@ -45,9 +49,10 @@ final class Listing {
                         .all(
                                 true,
                                 VolumeSelection.ALL.after(place(request.from()), request.most()));
+        Map<VolumeId, VolumeCondition> conditions = cluster.conditions(page);
         List<Known> known = new ArrayList<>();
         for (int i = 0; i < page.volumes().size(); i++) {
-            known.add(known(page.volumes().get(i), page.healthOf(i)));
+            known.add(known(page.volumes().get(i), page.healthOf(i), conditions));
         }
         return new Volumes(known, page.next().isEmpty() ? "" : AFTER + page.next());
     }
@@ -65,10 +70,13 @@ final class Listing {
         if (found.volumes().isEmpty() || !found.volumes().getFirst().name().equals(name)) {
             throw new CallFailure(Status.NOT_FOUND, "no volume '" + name + "'");
         }
-        return known(found.volumes().getFirst(), found.healthOf(0));
+        return known(found.volumes().getFirst(), found.healthOf(0), cluster.conditions(found));
     }
 
-    private static Known known(VolumeRow volume, Optional<VolumeHealth> health) {
+    private static Known known(
+            VolumeRow volume,
+            Optional<VolumeHealth> health,
+            Map<VolumeId, VolumeCondition> conditions) {
         return new Known(
                 Optional.of(
                         new Volume(
@@ -83,7 +91,34 @@ final class Listing {
                                         .map(Publication::node)
                                         .filter(node -> !node.equals(RewriteRow.NODE))
                                         .toList(),
-                                Optional.of(condition(volume.policy(), health)))));
+                                Optional.of(
+                                        Optional.ofNullable(conditions.get(volume.id()))
+                                                .map(known -> condition(volume.policy(), known))
+                                                .orElseGet(() ->
+                                                        condition(volume.policy(), health))))));
+    }
+
+    /** Describes the most severe fault that the number of mirrors does not show. */
+    static Volume.Condition condition(VolumePolicy policy, VolumeCondition condition) {
+        Volume.Condition mirrors = condition(policy, Optional.of(condition.counts()));
+        return condition.faults().stream()
+                .filter(fault ->
+                        fault.kind().reads() != Verdict.YES || fault.kind().writes() == Verdict.NO)
+                .findFirst()
+                .filter(fault ->
+                        fault.kind() != VolumeFault.Kind.NO_MIRROR
+                                && fault.kind() != VolumeFault.Kind.TOO_FEW_COPIES)
+                .map(fault ->
+                        switch (fault.kind().reads().and(fault.kind().writes())) {
+                            case NO ->
+                                    new Volume.Condition(
+                                            true, fault.cause() + "; I/O fails or is blocked");
+                            case UNKNOWN, YES ->
+                                    new Volume.Condition(
+                                            mirrors.abnormal(),
+                                            "the state is unknown: " + fault.cause());
+                        })
+                .orElse(mirrors);
     }
 
     /**

@@ -3,6 +3,8 @@ package io.ashlar.ops.explain;
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.model.VolumeFault;
+import java.util.List;
 
 /**
  * The reason why a mirror or a volume is unusable or at risk. A cause that affects many extents
@@ -27,6 +29,19 @@ sealed interface Cause {
 
     /** The mirror's server or device was restored to an older state. */
     record RolledBack(ServerId server) implements Cause {}
+
+    /** The mirror is in sync according to the tables, but lost power. */
+    record Suspect(ServerId server) implements Cause {}
+
+    /** The mirror's server is alive, but most other servers cannot reach it. */
+    record CutOff(ServerId server) implements Cause {}
+
+    /** The mirror's device has stopped completing requests. */
+    record DeviceHung(ServerId server) implements Cause {}
+
+    /** A fault that concerns the volume as a whole, such as a missing parent. */
+    record OfVolume(VolumeFault.Kind kind, List<ServerId> servers, String subject)
+            implements Cause {}
 
     /** The mirror is being moved. It is removed once its replacement is in sync. */
     record Leaving(ServerId server) implements Cause {}

@@ -2,6 +2,9 @@ package io.ashlar.ops.explain;
 
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.VolumeCondition;
+import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.ArrayList;
@@ -34,8 +37,16 @@ public final class ClusterDiagnosis {
      * @return the most urgent first; empty if the cluster is healthy
      */
     public static List<Explanation> of(ClusterTables cluster, List<VolumeView> volumes) {
+        return of(cluster, volumes, Map.of());
+    }
+
+    static List<Explanation> of(
+            ClusterTables cluster,
+            List<VolumeView> volumes,
+            Map<VolumeId, VolumeCondition> conditions) {
         ClusterDiagnosis diagnosis = new ClusterDiagnosis(cluster);
-        volumes.forEach(diagnosis::examine);
+        volumes.forEach(view ->
+                diagnosis.examine(view, Optional.ofNullable(conditions.get(view.volume().id()))));
         List<Explanation> all = new ArrayList<>();
         cluster.servers().keySet().forEach(server -> diagnosis.explain(server).ifPresent(all::add));
         Optional.ofNullable(diagnosis.causes.get(new Cause.NoPlace()))
@@ -49,20 +60,37 @@ public final class ClusterDiagnosis {
             if (cause instanceof Cause.Locked(MasterId master)) {
                 String headline = "no server has master key '" + master.name() + "'";
                 all.add(Explanation.of("cluster", List.of(impact.finding(headline)), ""));
+            } else if (cause instanceof Cause.OfVolume(var kind, var servers, String subject)) {
+                all.add(
+                        Explanation.of(
+                                "cluster",
+                                List.of(impact.finding(headline(kind, servers, subject))),
+                                ""));
             }
         });
         Optional.ofNullable(diagnosis.causes.get(new Cause.TooFewCopies()))
                 .ifPresent(impact ->
                         all.add(Explanation.of("cluster", List.of(impact.waitingWrites()), "")));
         SpaceDiagnosis.of(cluster.problems()).ifPresent(all::add);
+        ProblemFindings.ofCluster(cluster.problems()).ifPresent(all::add);
         BackupDiagnosis.of(cluster.problems()).ifPresent(all::add);
         all.addAll(RewriteDiagnosis.ofCluster(cluster.problems()));
         all.sort(Comparator.comparing(Explanation::urgency));
         return List.copyOf(all);
     }
 
-    private void examine(VolumeView view) {
-        VolumeDiagnosis.causes(view, cluster)
+    private static String headline(VolumeFault.Kind kind, List<ServerId> servers, String subject) {
+        if (!subject.isEmpty()) {
+            return "clones need snapshot " + subject;
+        }
+        return (kind == VolumeFault.Kind.POWER_LOSS
+                        ? "after a power loss, volumes wait for "
+                        : "volumes depend on ")
+                + Count.list(servers);
+    }
+
+    private void examine(VolumeView view, Optional<VolumeCondition> condition) {
+        VolumeDiagnosis.causes(view, condition, cluster)
                 .forEach((cause, finding) ->
                         causes.computeIfAbsent(cause, _ -> new Impact())
                                 .add(VolumeReference.of(view), finding));
@@ -110,9 +138,14 @@ public final class ClusterDiagnosis {
                     only(server, asked, server + " was rolled back to an older state");
             case Cause.Leaving(ServerId server) ->
                     only(server, asked, "mirrors are moving off " + server);
+            case Cause.Suspect(ServerId server) -> only(server, asked, server + " lost power");
+            case Cause.CutOff(ServerId server) -> only(server, asked, server + " is cut off");
+            case Cause.DeviceHung(ServerId server) ->
+                    only(server, asked, "a device of " + server + " hangs");
             // These causes are reported separately. A full device, for example, also affects
             // healthy volumes.
             case Cause.NoPlace(),
+                    Cause.OfVolume(_, _, _),
                     Cause.DeviceFull(_, _),
                     Cause.DeviceSlow(_, _),
                     Cause.Locked(_),
@@ -172,6 +205,7 @@ public final class ClusterDiagnosis {
             boolean one = names.size() == 1;
             return switch (urgency) {
                 case STOPPED -> "I/O on " + all + " is blocked";
+                case UNKNOWN -> "I/O on " + all + " may be blocked";
                 case AT_RISK -> all + (one ? " has" : " have") + " only one usable mirror";
                 case DEGRADED -> all + (one ? " has" : " have") + " reduced redundancy";
                 case NOTICE, HEALTHY -> all + (one ? " has" : " have") + " full redundancy";

@@ -12,6 +12,7 @@ import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
+import io.ashlar.metadata.model.SpaceLimits;
 import io.ashlar.metadata.model.Usage;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -38,8 +39,7 @@ public record ClusterTables(
         Collection<ServerReport> reports,
         History history) {
 
-    /** A device with less free space counts as full. The alerts use the same threshold. */
-    private static final long FULL_BYTES = 1 << 20;
+    private static final String LARGEST_USERS = "its largest users";
 
     /** Builds the state from the metadata group's answer, without history. */
     public static ClusterTables of(Answer.Servers answer, ClusterSettings settings) {
@@ -65,6 +65,30 @@ public record ClusterTables(
     /** A copy with the given history. */
     public ClusterTables with(History known) {
         return new ClusterTables(servers, devices, usage, settings, problems, reports, known);
+    }
+
+    /** A copy with these problems. */
+    ClusterTables with(List<Problem> all) {
+        return new ClusterTables(servers, devices, usage, settings, all, reports, history);
+    }
+
+    /** The part of the leader's message for a full device that names what uses its space. */
+    Optional<String> largestUsers(DeviceId device) {
+        return fullProblem(device)
+                .map(Problem::message)
+                .filter(message -> message.contains(LARGEST_USERS))
+                .map(message -> message.substring(message.lastIndexOf(LARGEST_USERS)));
+    }
+
+    private Optional<Problem> fullProblem(DeviceId device) {
+        return problems.stream()
+                .filter(problem -> problem.kind().equals(Problem.DEVICE_FULL))
+                .filter(problem ->
+                        Optional.ofNullable(devices.get(device))
+                                .filter(row ->
+                                        problem.subject().equals(row.server() + ":" + row.path()))
+                                .isPresent())
+                .findFirst();
     }
 
     /** A copy in which the given server is down. */
@@ -111,7 +135,9 @@ public record ClusterTables(
     /** Whether writes to a device fail for lack of space, or soon will. */
     boolean full(DeviceId device) {
         OptionalLong free = free(device);
-        return online(device) && free.isPresent() && free.getAsLong() < FULL_BYTES;
+        return online(device)
+                && free.isPresent()
+                && (free.getAsLong() < SpaceLimits.FULL_BYTES || fullProblem(device).isPresent());
     }
 
     /** Whether the device's server has another online device at the same path. */

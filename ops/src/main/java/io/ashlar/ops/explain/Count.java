@@ -21,12 +21,21 @@ final class Count {
 
     /** For example {@code a, b and c}. */
     static String list(Collection<?> things) {
+        return join(things, " and ");
+    }
+
+    /** For example {@code a, b or c}. */
+    static String alternatives(Collection<?> things) {
+        return join(things, " or ");
+    }
+
+    private static String join(Collection<?> things, String conjunction) {
         var names = things.stream().map(String::valueOf).toList();
         if (names.size() < 2) {
             return String.join("", names);
         }
         return names.subList(0, names.size() - 1).stream().collect(Collectors.joining(", "))
-                + " and "
+                + conjunction
                 + names.getLast();
     }
 
@@ -49,5 +58,10 @@ final class Count {
         return seconds >= 60 && seconds % 60 == 0
                 ? of(seconds / 60, "minute")
                 : of(seconds, "second");
+    }
+
+    /** Turns a clause into a sentence. */
+    static String sentence(String clause) {
+        return Character.toUpperCase(clause.charAt(0)) + clause.substring(1) + ".";
     }
 }

@@ -66,8 +66,29 @@ public final class GroupDiagnosis {
                                                 + "."));
     }
 
-    /** Explains a group that does not answer. */
+    /**
+     * Explains a group that does not answer. It counts as stopped only if half of its peers are
+     * known to be down: a peer that is merely silent may be working for everyone else.
+     */
     public static Explanation silent(List<PeerState> states, String failure) {
+        long down =
+                states.stream()
+                        .filter(peer ->
+                                peer.role() == PeerState.Role.UNREACHABLE
+                                        || peer.role() == PeerState.Role.NEW)
+                        .count();
+        if (2 * down < states.size() || states.isEmpty()) {
+            return Explanation.of(
+                    "metadata group",
+                    List.of(
+                            new Finding(
+                                    Urgency.UNKNOWN,
+                                    "the metadata group has not answered, so the state of the cluster is unknown",
+                                    failure,
+                                    "Volumes with healthy mirrors keep serving I/O.",
+                                    "Try again. If this lasts, check the load, the network and the certificates of this machine and of the metadata peers, and start any peer that is down.")),
+                    "");
+        }
         return Explanation.of(
                 "metadata group",
                 List.of(
@@ -76,11 +97,7 @@ public final class GroupDiagnosis {
                                 "metadata changes and failovers are not possible",
                                 failure,
                                 "Volumes with healthy mirrors keep serving I/O.",
-                                states.stream().anyMatch(peer -> !participates(peer))
-                                        ? "Start the metadata peers that are down: the group needs"
-                                                + " a majority. If a majority is permanently lost,"
-                                                + " use 'ashlar metadata override'."
-                                        : "")),
+                                "Start the metadata peers that are down: the group needs a majority. If a majority is permanently lost, use 'ashlar metadata override'.")),
                 "");
     }
 

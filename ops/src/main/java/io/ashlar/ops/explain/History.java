@@ -29,7 +29,14 @@ public record History(List<NewsRow> news) {
             case Cause.RolledBack(ServerId server) ->
                     last(NewsKind.DEVICE_ROLLED_BACK, server, "", "");
             case Cause.Leaving(ServerId server) -> last(NewsKind.SERVER_DRAINING, server, "", "");
-            case Cause.NoPlace(), Cause.DeviceFull(_, _), Cause.Locked(_), Cause.TooFewCopies() ->
+            case Cause.NoPlace(),
+                    Cause.Suspect(_),
+                    Cause.CutOff(_),
+                    Cause.DeviceHung(_),
+                    Cause.OfVolume(_, _, _),
+                    Cause.DeviceFull(_, _),
+                    Cause.Locked(_),
+                    Cause.TooFewCopies() ->
                     Optional.empty();
         };
     }

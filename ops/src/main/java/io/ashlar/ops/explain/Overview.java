@@ -7,6 +7,7 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeRow;
@@ -15,9 +16,12 @@ import io.ashlar.metadata.raft.PeerState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -64,9 +68,10 @@ public record Overview(
      */
     public static ClusterTables cluster(MetadataClient metadata) {
         Answer.Servers servers = ask(metadata, new Query.ListServers(true), Answer.Servers.class);
-        Answer.Status status =
-                ask(metadata, new Query.ShowStatus(/* brief= */ true), Answer.Status.class);
-        return ClusterTables.of(servers, status.settings()).with(history(metadata));
+        Answer.Status status = ask(metadata, new Query.ShowStatus(), Answer.Status.class);
+        return ClusterTables.of(servers, status.settings())
+                .with(status.problems())
+                .with(history(metadata));
     }
 
     /**
@@ -85,6 +90,7 @@ public record Overview(
             long omitted) {
         List<VolumeId> degraded =
                 Stream.of(
+                                unavailable(volumes),
                                 waiting(status, volumes).map(VolumeRow::id),
                                 degradedWithoutName(status),
                                 degraded(volumes).stream().map(VolumeRow::id))
@@ -99,12 +105,22 @@ public record Overview(
             }
         }
         History history = history(metadata);
-        ClusterTables cluster = ClusterTables.of(servers, status.settings()).with(history);
-        List<Explanation> troubles = new ArrayList<>(ClusterDiagnosis.of(cluster, views));
-        BalanceSummary.ask(metadata)
-                .flatMap(balance -> BalanceDiagnosis.of(balance, cluster))
-                .ifPresent(troubles::add);
-        GroupDiagnosis.of(status.peers(), peers.get()).ifPresent(troubles::add);
+        Map<VolumeId, VolumeCondition> conditions =
+                Conditions.of(metadata, views.stream().map(view -> view.volume().id()).toList());
+        Optional<Answer.Balance> balancer = BalanceSummary.ask(metadata);
+        Optional<Explanation> group = GroupDiagnosis.of(status.peers(), peers.get());
+        ClusterTables cluster =
+                ClusterTables.of(servers, status.settings()).with(status.problems()).with(history);
+        // The peers' own answers say more than the leader knows of them.
+        List<Problem> problems =
+                status.problems().stream()
+                        .filter(problem ->
+                                group.isEmpty() || !problem.kind().equals(Problem.PEER_DOWN))
+                        .toList();
+        List<Explanation> troubles =
+                new ArrayList<>(ClusterDiagnosis.of(cluster.with(problems), views, conditions));
+        balancer.flatMap(balance -> BalanceDiagnosis.of(balance, cluster)).ifPresent(troubles::add);
+        group.ifPresent(troubles::add);
         troubles.sort(Comparator.comparing(Explanation::urgency));
         return new Overview(
                 cluster,
@@ -113,6 +129,13 @@ public record Overview(
                 withoutDeleted(volumes),
                 List.copyOf(troubles),
                 omitted + Math.max(0, degraded.size() - MAX_EXAMINED));
+    }
+
+    private static Stream<VolumeId> unavailable(Answer.Volumes volumes) {
+        return IntStream.range(0, volumes.health().size())
+                .filter(i -> volumes.health().get(i).reachable() == 0)
+                .mapToObj(i -> volumes.volumes().get(i).id())
+                .limit(MAX_EXAMINED / 2);
     }
 
     /** Returns the first degraded volumes that are kept only for clones, and so are in no list. */

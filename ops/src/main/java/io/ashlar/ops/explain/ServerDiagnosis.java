@@ -1,25 +1,25 @@
 package io.ashlar.ops.explain;
 
+import io.ashlar.common.api.Internal;
+import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.Usage;
+import io.ashlar.metadata.model.VolumeCondition;
+import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /** Diagnoses a server and its devices, and predicts the effect of its failure on volumes. */
 public final class ServerDiagnosis {
-
-    private static final Set<String> SERVER_PROBLEMS =
-            Set.of(
-                    Problem.UNREACHABLE,
-                    Problem.STUCK,
-                    Problem.MAINTENANCE,
-                    Problem.MAINTENANCE_EXPIRED);
 
     private final ServerId server;
     private final ClusterTables cluster;
@@ -36,7 +36,26 @@ public final class ServerDiagnosis {
      */
     public static Explanation of(ServerId server, ClusterTables cluster, List<VolumeView> volumes) {
         ServerDiagnosis diagnosis = new ServerDiagnosis(server, cluster);
-        return Explanation.of("server " + server, diagnosis.findings(), diagnosis.outlook(volumes));
+        return Explanation.of(
+                "server " + server, diagnosis.findings(), diagnosis.outlook(volumes, Map.of()));
+    }
+
+    /**
+     * Explains a server, including the volumes that need it for a parent or a key.
+     *
+     * @param volumes all volumes
+     */
+    @Internal
+    public static Explanation ask(
+            MetadataClient metadata,
+            ServerId server,
+            ClusterTables cluster,
+            List<VolumeView> volumes) {
+        ServerDiagnosis diagnosis = new ServerDiagnosis(server, cluster);
+        Map<VolumeId, VolumeCondition> conditions =
+                Conditions.of(metadata, volumes.stream().map(view -> view.volume().id()).toList());
+        return Explanation.of(
+                "server " + server, diagnosis.findings(), diagnosis.outlook(volumes, conditions));
     }
 
     /** The findings for a server, except for causes that were already reported through volumes. */
@@ -59,7 +78,7 @@ public final class ServerDiagnosis {
         if (cluster.alive(server)) {
             cluster.devicesOf(server).stream()
                     .filter(device -> cluster.full(device.id()))
-                    .forEach(device -> findings.add(full(server, device.path())));
+                    .forEach(device -> findings.add(full(server, device.id(), cluster)));
             cluster.devicesOf(server).stream()
                     .filter(device -> cluster.slow(device.id()))
                     .forEach(device ->
@@ -70,19 +89,18 @@ public final class ServerDiagnosis {
                                                             new Cause.DeviceSlow(
                                                                     server, device.id())))));
         }
-        cluster.problems().stream()
-                .filter(problem -> problem.subject().equals(server.name()))
-                .filter(problem -> SERVER_PROBLEMS.contains(problem.kind()))
-                .forEach(problem -> findings.add(fromProblem(problem)));
+        findings.addAll(ProblemFindings.ofServer(cluster.problems(), server));
         return findings;
     }
 
     /** The finding for a full device, which applies to all volumes with a mirror on it. */
-    static Finding full(ServerId server, String path) {
+    static Finding full(ServerId server, DeviceId device, ClusterTables cluster) {
+        String path = cluster.path(device);
         return new Finding(
                 Urgency.AT_RISK,
                 "the device " + path + " of " + server + " is full: writes are refused",
-                "the volumes with a mirror on it have used all its space",
+                cluster.largestUsers(device)
+                        .orElse("the volumes with a mirror on it have used all its space"),
                 "Reads, trims and deletions still work. Writes resume when space is free.",
                 "Trim or delete volumes, or add a device or a server. The balancer then moves mirrors there; see 'ashlar balance' and 'ashlar mirror move'.");
     }
@@ -96,16 +114,6 @@ public final class ServerDiagnosis {
                 "Reads use other mirrors where possible. Writes still wait for it.",
                 "Check its disk. To move its mirrors away, run 'ashlar device drain %s %s'."
                         .formatted(server, path));
-    }
-
-    /** Converts a problem, whose message already contains the cause and the remedy. */
-    private static Finding fromProblem(Problem problem) {
-        return new Finding(
-                problem.kind().equals(Problem.UNREACHABLE) ? Urgency.DEGRADED : Urgency.NOTICE,
-                problem.message(),
-                "",
-                "",
-                "");
     }
 
     private List<Finding> findings() {
@@ -221,22 +229,33 @@ public final class ServerDiagnosis {
         return cluster.usage().getOrDefault(device.id(), Usage.NONE).mirrors();
     }
 
-    private String outlook(List<VolumeView> volumes) {
+    private String outlook(List<VolumeView> volumes, Map<VolumeId, VolumeCondition> conditions) {
         if (!cluster.alive(server)) {
             return "";
         }
-        ClusterTables without = cluster.without(server);
         List<String> stopping = new ArrayList<>();
+        List<String> unknown = new ArrayList<>();
         long affected = 0;
         for (VolumeView volume : volumes) {
-            if (volume.locations().values().stream().anyMatch(at -> at.server().equals(server))) {
-                affected++;
-                if (VolumeDiagnosis.of(volume, without).urgency() == Urgency.STOPPED) {
-                    stopping.add(VolumeReference.of(volume));
-                }
+            boolean here =
+                    volume.locations().values().stream().anyMatch(at -> at.server().equals(server));
+            affected += here ? 1 : 0;
+            VolumeCondition condition =
+                    Optional.ofNullable(conditions.get(volume.volume().id()))
+                            .orElseGet(() -> MirrorEstimate.of(volume, cluster));
+            boolean stopped = condition.usable() == 0 || condition.outage().isPresent();
+            if (stopped ? here : stopsWithout(volume, condition)) {
+                stopping.add(VolumeReference.of(volume));
+            } else if (!stopped && condition.tolerance().isEmpty()) {
+                unknown.add(VolumeReference.of(volume));
             }
         }
-        if (affected == 0) {
+        if (stopping.isEmpty() && !unknown.isEmpty()) {
+            return "It is not known whether "
+                    + Count.names(unknown, "volume")
+                    + " would survive its failure.";
+        }
+        if (affected == 0 && stopping.isEmpty()) {
             return "It holds no mirrors and can be stopped safely.";
         }
         String start = "If it failed now, " + Count.of(affected, "volume") + " would lose a mirror";
@@ -246,5 +265,16 @@ public final class ServerDiagnosis {
                         + ", and "
                         + Count.names(stopping, "volume")
                         + " would stop until it returns.";
+    }
+
+    /** Whether the volume's reads or writes depend on this server. */
+    private boolean stopsWithout(VolumeView volume, VolumeCondition condition) {
+        return condition
+                        .tolerance()
+                        .filter(tolerance -> tolerance.critical().contains(server))
+                        .isPresent()
+                || MirrorEstimate.of(volume, cluster.without(server))
+                        .fault(VolumeFault.Kind.TOO_FEW_COPIES)
+                        .isPresent();
     }
 }

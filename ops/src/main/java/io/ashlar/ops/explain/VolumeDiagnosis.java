@@ -1,59 +1,90 @@
 package io.ashlar.ops.explain;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.VolumeCondition;
+import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 
 /** Diagnoses a volume by examining each extent, and reports each cause once. */
 public final class VolumeDiagnosis {
 
-    private static final String LAST_RESORT = "'ashlar volume override' promotes a stale mirror.";
-
     private final VolumeView view;
     private final ClusterTables cluster;
+    private final VolumeCondition condition;
     private final Map<Cause, Extents> causes = new LinkedHashMap<>();
-    private int fewest = Integer.MAX_VALUE;
-    private int fewestCopies = Integer.MAX_VALUE;
 
-    private VolumeDiagnosis(VolumeView view, ClusterTables cluster) {
+    /** The mirrors that the tables show as usable, but that are not. */
+    private final Map<MirrorId, VolumeFault.Kind> unusable = new HashMap<>();
+
+    private VolumeDiagnosis(
+            VolumeView view, Optional<VolumeCondition> known, ClusterTables cluster) {
         this.view = view;
         this.cluster = cluster;
+        this.condition = known.orElseGet(() -> MirrorEstimate.of(view, cluster));
+        for (VolumeFault.Kind kind :
+                List.of(
+                        VolumeFault.Kind.SUSPECT,
+                        VolumeFault.Kind.CUT_OFF,
+                        VolumeFault.Kind.HUNG)) {
+            condition
+                    .fault(kind)
+                    .ifPresent(
+                            fault -> fault.mirrors().forEach(mirror -> unusable.put(mirror, kind)));
+        }
+        condition.faults().forEach(this::examine);
+        view.extents().forEach(this::examine);
     }
 
-    /** Explains a volume's problems and the effect of one more failure. */
+    /** Explains a volume's problems and the effect of one more failure, from its in-sync sets. */
     public static Explanation of(VolumeView view, ClusterTables cluster) {
-        VolumeDiagnosis diagnosis = new VolumeDiagnosis(view, cluster);
-        diagnosis.examine();
+        return new VolumeDiagnosis(view, Optional.empty(), cluster).explanation("");
+    }
+
+    /** Explains a volume's problems and the failures that it would survive. */
+    @Internal
+    public static Explanation ask(MetadataClient metadata, VolumeView view, ClusterTables cluster) {
+        Optional<VolumeCondition> condition = Conditions.of(metadata, view.volume().id());
+        return new VolumeDiagnosis(view, condition, cluster)
+                .explanation(
+                        condition.isPresent()
+                                ? ""
+                                : " This counts only mirrors, because the metadata leader runs an earlier version.");
+    }
+
+    private Explanation explanation(String caveat) {
         NvmeDiagnosis nvme = new NvmeDiagnosis(view, cluster);
-        List<Finding> findings = diagnosis.findings();
+        List<Finding> findings = findings();
         nvme.finding().ifPresent(findings::add);
         RewriteDiagnosis.of(view.volume(), cluster.problems()).ifPresent(findings::add);
-        String outlook = diagnosis.outlook();
+        String outlook = Outlook.of(condition, view.volume().policy());
         return Explanation.of(
                 "volume " + VolumeReference.of(view),
                 findings,
-                outlook.isEmpty() ? "" : (outlook + " " + nvme.outlook()).strip());
+                outlook.isEmpty() ? "" : (outlook + caveat + " " + nvme.outlook()).strip());
     }
 
     /** The findings for a volume, by cause. */
-    static Map<Cause, Finding> causes(VolumeView view, ClusterTables cluster) {
-        VolumeDiagnosis diagnosis = new VolumeDiagnosis(view, cluster);
-        diagnosis.examine();
+    static Map<Cause, Finding> causes(
+            VolumeView view, Optional<VolumeCondition> condition, ClusterTables cluster) {
+        VolumeDiagnosis diagnosis = new VolumeDiagnosis(view, condition, cluster);
         Map<Cause, Finding> findings = new LinkedHashMap<>();
         diagnosis.causes.forEach(
                 (cause, extents) -> findings.put(cause, diagnosis.dated(cause, extents)));
@@ -71,29 +102,34 @@ public final class VolumeDiagnosis {
         }
     }
 
-    private void examine() {
-        view.volume()
-                .policy()
-                .key()
-                .filter(cluster::locked)
-                .ifPresent(key -> addCause(new Cause.Locked(key.master()), Urgency.STOPPED));
-        view.extents().forEach(this::examine);
+    private void examine(VolumeFault fault) {
+        Cause own = new Cause.OfVolume(fault.kind(), fault.servers(), fault.subject());
+        switch (fault.kind()) {
+            case POWER_LOSS, NO_PARENT, WAITS_FOR_DEVICE -> addCause(own, Urgency.STOPPED);
+            case PARENT_STALE, PARENT_OVERRIDDEN, UNREPORTED -> addCause(own, Urgency.UNKNOWN);
+            case NO_KEY ->
+                    view.volume()
+                            .policy()
+                            .key()
+                            .ifPresent(key ->
+                                    addCause(new Cause.Locked(key.master()), Urgency.STOPPED));
+            case NO_MIRROR, TOO_FEW_COPIES, DEVICE_FULL, SUSPECT, CUT_OFF, HUNG -> {} // by extent
+            case REWRITE, UNREADABLE_BLOCK, WRITES_UNREPORTED -> {} // by problem, or in the outlook
+        }
     }
 
     private void examine(ExtentRow extent) {
         int wanted = view.volume().policy().mirrors();
-        int usable = usableServers(extent).size();
-        fewest = Math.min(fewest, usable);
+        int usable = usableServers(extent);
+        if (usable == 0
+                && extent.current().stream()
+                        .anyMatch(mirror -> unusable.get(mirror) == VolumeFault.Kind.SUSPECT)) {
+            usable = 1; // the takeover continues with one, or a finding says what it waits for
+        }
         Urgency urgency = urgency(usable, wanted);
-        int copies =
-                (int)
-                        extent.current().stream()
-                                .filter(this::reachable)
-                                .map(mirror -> location(mirror).server())
-                                .distinct()
-                                .count();
-        fewestCopies = Math.min(fewestCopies, copies);
-        if (copies > 0 && copies < minCopies()) {
+        if (usable > 0
+                && usable < minCopies()
+                && condition.fault(VolumeFault.Kind.TOO_FEW_COPIES).isPresent()) {
             addCause(new Cause.TooFewCopies(), Urgency.STOPPED);
         }
         for (MirrorId mirror : extent.mirrors()) {
@@ -130,15 +166,14 @@ public final class VolumeDiagnosis {
         return view.volume().policy().minCopies();
     }
 
-    /**
-     * Returns the servers with a reachable in-sync mirror. During a move, one server may have two.
-     */
-    private List<ServerId> usableServers(ExtentRow extent) {
-        return extent.current().stream()
-                .filter(this::reachable)
-                .map(mirror -> location(mirror).server())
-                .distinct()
-                .toList();
+    /** Counts the servers with a usable in-sync mirror. During a move, one server may have two. */
+    private int usableServers(ExtentRow extent) {
+        return (int)
+                extent.current().stream()
+                        .filter(this::usable)
+                        .map(mirror -> location(mirror).server())
+                        .distinct()
+                        .count();
     }
 
     private static Urgency urgency(int usable, int wanted) {
@@ -166,6 +201,15 @@ public final class VolumeDiagnosis {
         if (!cluster.online(location.device())) {
             return Optional.of(new Cause.DeviceFailed(location.server(), location.device()));
         }
+        VolumeFault.Kind fault = unusable.get(mirror);
+        if (fault != null) {
+            return Optional.of(
+                    fault == VolumeFault.Kind.SUSPECT
+                            ? new Cause.Suspect(location.server())
+                            : fault == VolumeFault.Kind.HUNG
+                                    ? new Cause.DeviceHung(location.server())
+                                    : new Cause.CutOff(location.server()));
+        }
         if (extent.retiring().contains(mirror)) {
             return Optional.of(new Cause.Leaving(location.server()));
         }
@@ -174,8 +218,8 @@ public final class VolumeDiagnosis {
                 : Optional.of(new Cause.Behind(location.server()));
     }
 
-    private boolean reachable(MirrorId mirror) {
-        return cluster.reachable(location(mirror));
+    private boolean usable(MirrorId mirror) {
+        return cluster.reachable(location(mirror)) && !unusable.containsKey(mirror);
     }
 
     private LocationRow location(MirrorId mirror) {
@@ -217,6 +261,10 @@ public final class VolumeDiagnosis {
                                         "Reads of that block fail.",
                                         "")));
         spaceWait().ifPresent(findings::add);
+        cluster.problems().stream()
+                .filter(problem -> problem.kind().equals(Problem.COPY_STALLED))
+                .filter(problem -> problem.subject().equals(VolumeReference.of(view)))
+                .forEach(problem -> findings.add(ProblemFindings.finding(problem)));
         findings.addAll(BackupDiagnosis.of(cluster.problems(), VolumeReference.of(view)));
         return findings;
     }
@@ -243,7 +291,7 @@ public final class VolumeDiagnosis {
                         "none of these servers sends heartbeats: their processes, machines or"
                                 + " network are down or frozen",
                         waits(),
-                        "Restart them. If they are permanently lost, " + LAST_RESORT)
+                        "Restart them. If they are permanently lost, " + giveUp())
                 .since(
                         servers.stream()
                                 .flatMap(server ->
@@ -255,35 +303,6 @@ public final class VolumeDiagnosis {
                                                         cluster)
                                                 .stream())
                                 .max(Comparator.naturalOrder()));
-    }
-
-    /** Names the servers with an extent's last usable mirror, or says how many may fail. */
-    private String outlook() {
-        if (fewest == 0) {
-            return "";
-        }
-        Set<ServerId> last = new TreeSet<>();
-        for (ExtentRow extent : view.extents()) {
-            List<ServerId> usable = usableServers(extent);
-            if (usable.size() == 1) {
-                last.add(usable.getFirst());
-            }
-        }
-        if (!last.isEmpty()) {
-            return "If "
-                    + Count.list(last)
-                    + " failed now, the volume would stop: no other server has all acknowledged"
-                    + " writes.";
-        }
-        String tolerates =
-                "The volume tolerates the failure of " + Count.of(fewest - 1, "more server") + ".";
-        if (minCopies() == 1 || fewestCopies < minCopies()) {
-            return tolerates;
-        }
-        return tolerates
-                + " Writes would wait after the failure of "
-                + Count.of(fewestCopies - minCopies() + 1, "server")
-                + ".";
     }
 
     private Finding dated(Cause cause, Extents extents) {
@@ -322,7 +341,22 @@ public final class VolumeDiagnosis {
                             deviceRemedy(server, cluster.isReplaced(device))
                                     + (stopped ? " " + lastResort() : ""));
             case Cause.DeviceFull(ServerId server, var device) ->
-                    ServerDiagnosis.full(server, cluster.path(device));
+                    ServerDiagnosis.full(server, device, cluster);
+            case Cause.Suspect(ServerId server) ->
+                    new Finding(
+                            extents.worst,
+                            "the mirror on " + server + " may lack unflushed writes" + where,
+                            server + " lost power, or its machine crashed",
+                            condition.outage().isPresent()
+                                    ? "It is resynced when the volume is available again."
+                                    : "A server takes over the volume and resyncs it.",
+                            "");
+            case Cause.CutOff(ServerId server) ->
+                    unusable(VolumeFault.Kind.CUT_OFF, server, extents, where);
+            case Cause.DeviceHung(ServerId server) ->
+                    unusable(VolumeFault.Kind.HUNG, server, extents, where);
+            case Cause.OfVolume(var kind, var servers, String subject) ->
+                    ofVolume(VolumeFault.of(kind, servers, subject), extents.worst);
             case Cause.DeviceSlow(ServerId server, var device) ->
                     ServerDiagnosis.slow(server, cluster.path(device));
             case Cause.Behind(ServerId server) ->
@@ -344,7 +378,7 @@ public final class VolumeDiagnosis {
                             stopped ? waits() : copying(server),
                             stopped
                                     ? "Bring back an up-to-date mirror. If there is none, "
-                                            + LAST_RESORT
+                                            + giveUp()
                                     : "");
             case Cause.Leaving(ServerId server) ->
                     new Finding(
@@ -368,14 +402,14 @@ public final class VolumeDiagnosis {
                             Urgency.STOPPED,
                             "writes wait: %d of the %d required copies %s in sync%s"
                                     .formatted(
-                                            fewestCopies,
+                                            condition.usable(),
                                             minCopies(),
-                                            fewestCopies == 1 ? "is" : "are",
+                                            condition.usable() == 1 ? "is" : "are",
                                             where),
                             "--min-copies forbids acknowledging a write on fewer copies",
                             "Reads continue. Writes resume when enough mirrors are in sync.",
                             "Bring back the missing mirrors, or accept the risk with 'ashlar volume set %s --min-copies %d'."
-                                    .formatted(view.volume().name(), fewestCopies));
+                                    .formatted(view.volume().name(), condition.usable()));
             case Cause.NoPlace() ->
                     new Finding(
                             extents.worst,
@@ -386,11 +420,34 @@ public final class VolumeDiagnosis {
         };
     }
 
+    private Finding unusable(
+            VolumeFault.Kind kind, ServerId server, Extents extents, String where) {
+        VolumeFault fault = VolumeFault.of(kind, List.of(server), "");
+        boolean stopped = extents.worst == Urgency.STOPPED;
+        return new Finding(
+                extents.worst,
+                missing(server, stopped) + where,
+                fault.cause(),
+                stopped ? waits() : "The volume continues without this mirror.",
+                Count.sentence(fault.remedy(VolumeReference.of(view))));
+    }
+
+    private Finding ofVolume(VolumeFault fault, Urgency urgency) {
+        return new Finding(
+                urgency,
+                urgency == Urgency.STOPPED ? "I/O is blocked" : "I/O may be blocked",
+                fault.cause(),
+                fault.kind() == VolumeFault.Kind.POWER_LOSS
+                        ? "The volume waits: writes are never given up automatically."
+                        : "",
+                Count.sentence(fault.remedy(VolumeReference.of(view))));
+    }
+
     private String restartAdvice(ServerId server, boolean stopped) {
         if (stopped) {
             return "Restart " + server + ". " + lastResort();
         }
-        return fewest == 0
+        return condition.usable() == 0 && condition.fault(VolumeFault.Kind.POWER_LOSS).isEmpty()
                 ? "Restarting it does not unblock I/O: its mirror is stale."
                 : "Restart " + server + ". Only the blocks that changed are resynced.";
     }
@@ -414,8 +471,23 @@ public final class VolumeDiagnosis {
         return "The volume waits: a stale mirror is never promoted automatically.";
     }
 
-    private static String lastResort() {
-        return "If it is permanently lost, " + LAST_RESORT;
+    private String lastResort() {
+        return "If it is permanently lost, " + giveUp();
+    }
+
+    /** Names an override for the first extent that has no usable mirror, if it has a stale one. */
+    private String giveUp() {
+        return view.extents().stream()
+                .filter(extent ->
+                        extent.current().stream()
+                                .noneMatch(mirror -> cluster.reachable(location(mirror))))
+                .flatMap(extent -> extent.mirrors().stream())
+                .filter(this::usable)
+                .findFirst()
+                .map(mirror ->
+                        "'ashlar volume override %s --mirror %s --reason lost' shows what promoting a stale mirror would lose."
+                                .formatted(VolumeReference.of(view), mirror))
+                .orElse("start a server with a stale mirror for an override, or restore a backup.");
     }
 
     /** Whether a mirror on this server was created to replace a retiring one. */
@@ -449,7 +521,7 @@ public final class VolumeDiagnosis {
                         .anyMatch(server -> !holdsAll(server));
         String after =
                 Count.duration(
-                        fewest == 1
+                        condition.usable() == 1
                                 ? cluster.settings().urgentRepairAfter()
                                 : cluster.settings().repairAfter());
         return elsewhere

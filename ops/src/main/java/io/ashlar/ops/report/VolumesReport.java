@@ -1,10 +1,12 @@
 package io.ashlar.ops.report;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeState;
@@ -28,7 +30,7 @@ public record VolumesReport(List<Volume> volumes, Optional<String> next) impleme
      * @param mirrors the configured number of mirrors per extent
      * @param coordinator the server that holds the lease, if any
      * @param health "healthy"; "degraded" if an extent has too few usable mirrors; "unavailable" if
-     *     an extent has no usable mirror; "unknown" if the metadata group runs an older version
+     *     clients cannot be served; "unknown" if the metadata group runs an older version
      * @param mirrorsInSync the number of in-sync mirrors of the worst extent
      * @param mirrorsReachable the number of reachable in-sync mirrors of the worst extent
      * @param formerNames the earlier names under which NBD clients still reach it
@@ -53,7 +55,24 @@ public record VolumesReport(List<Volume> volumes, Optional<String> next) impleme
             return Optional.ofNullable(labels.get(RewriteRow.LABEL));
         }
 
-        private String healthText() {
+        /** Returns a copy with the state and the counts of a condition. */
+        Volume with(VolumeCondition condition) {
+            return new Volume(
+                    name,
+                    id,
+                    size,
+                    extents,
+                    mirrors,
+                    coordinator,
+                    epoch,
+                    word(condition.counts().state(mirrors)),
+                    Optional.of(condition.inSync()),
+                    Optional.of(condition.usable()),
+                    labels,
+                    formerNames);
+        }
+
+        String healthText() {
             String mirrorState =
                     health.equals("degraded")
                             ? "degraded " + mirrorsReachable.orElse(0) + "/" + mirrors
@@ -143,18 +162,27 @@ public record VolumesReport(List<Volume> volumes, Optional<String> next) impleme
 
         /** Formats the next page. Only the first page has headings. */
         public String text(VolumesReport page) {
-            for (Volume v : page.volumes) {
-                table.row(
-                        v.name,
-                        v.id,
-                        new ByteSize(v.size),
-                        v.extents,
-                        v.mirrors,
-                        v.coordinator.orElse(""),
-                        v.epoch,
-                        v.healthText());
-            }
+            page.volumes.forEach(volume -> row(volume, volume.healthText()));
             return table.take();
+        }
+
+        /** Formats the next page, with what the conditions add to the health. */
+        @Internal
+        public String text(VolumeListReport page) {
+            page.volumes().forEach(row -> row(row.volume(), row.healthText()));
+            return table.take();
+        }
+
+        private void row(Volume v, String health) {
+            table.row(
+                    v.name,
+                    v.id,
+                    new ByteSize(v.size),
+                    v.extents,
+                    v.mirrors,
+                    v.coordinator.orElse(""),
+                    v.epoch,
+                    health);
         }
     }
 }

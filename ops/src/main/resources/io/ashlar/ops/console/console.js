@@ -18,17 +18,23 @@ const summary = document.getElementById('summary');
 const charts = rateCharts();
 document.getElementById('rates').append(charts.node);
 
-const drawSummary = whenChanged(({ unavailable: waiting, degraded }, servers, troubles) => {
+/** Returns the headline, and whether it reports a fault. */
+function summarize({ unavailable: waiting, degraded }, { volumesUnwritable }, servers, troubles) {
   const gone = servers.filter((server) => server.state !== 'alive').length;
   const parts = [];
   if (waiting) parts.push(`${count(waiting, 'volume')} unavailable`);
   if (degraded) parts.push(waiting ? `${degraded.toLocaleString('en')} degraded` : `${count(degraded, 'volume')} degraded`);
+  if (volumesUnwritable) parts.push(`${count(volumesUnwritable, 'volume')} not writable`);
   if (gone) parts.push(`${count(gone, 'server')} down`);
   const full = servers.flatMap((server) => server.devices).filter(isFull).length;
   if (full) parts.push(`${count(full, 'device')} full`);
-  const all = parts.join(', ') || (troubles ? 'All volumes have full redundancy' : 'The cluster is healthy');
-  summary.textContent = all;
-  document.title = parts.length ? `${summary.textContent} · Ashlar` : 'Ashlar';
+  const text = parts.join(', ') || (troubles ? 'All volumes have full redundancy' : 'The cluster is healthy');
+  return { text, fault: parts.length > 0 };
+}
+
+const drawSummary = whenChanged(({ text, fault }) => {
+  summary.textContent = text;
+  document.title = fault ? `${text} · Ashlar` : 'Ashlar';
 });
 
 const drawEvents = whenChanged(({ events }) => {
@@ -58,6 +64,8 @@ const drawTraffic = whenChanged(({ volumes }) => {
 /** The latest error of each part of the page, with the time of the data that the part still shows. */
 const failures = new Map();
 let shownAt = 0;
+/** The headline of the last state that arrived. */
+let headline;
 
 function warn() {
   const { why, atMillis } = failures.get(refreshState) ?? [...failures.values()][0] ?? {};
@@ -65,6 +73,11 @@ function warn() {
   const text = why ? `${why}.${since}` : '';
   if (stale.textContent !== text) stale.textContent = text;
   stale.hidden = !why;
+  if (failures.has(refreshState)) {
+    drawSummary({ text: headline ? 'The state of the cluster is unknown' : 'The cluster does not answer', fault: true });
+  } else if (headline) {
+    drawSummary(headline);
+  }
 }
 
 /** Returns the failure that the server reports with its older data, if any. */
@@ -81,10 +94,8 @@ async function refreshState() {
     showCapacity(servers);
     showRates(cluster.top);
     drawTraffic(cluster.top);
-    drawSummary(cluster.unhealthy, servers, cluster.explain.explanations.length);
+    headline = summarize(cluster.unhealthy, cluster.outages, servers, cluster.explain.explanations.length);
     document.querySelector('main').hidden = false;
-  } else {
-    summary.textContent = 'The cluster does not answer';
   }
   return failure ? { why: failure, atMillis } : undefined;
 }

@@ -98,8 +98,18 @@ function draw() {
   show(document.getElementById('range'), volumes.length ? `${number(skipped + 1)} to ${number(skipped + volumes.length)}` : '');
 }
 
+/** Returns the state of the mirrors, unless clients are worse off than it suggests. */
+function healthOf({ health, condition: { readable, writable, causes } }) {
+  if (health !== 'unavailable' && causes.length) {
+    if (readable === 'no') return { word: causes.includes('rewrite') ? 'rewriting' : 'read errors', urgency: 'stopped' };
+    if (writable === 'no') return { word: 'not writable', urgency: 'stopped' };
+    if (readable === 'unknown') return HEALTH.unknown;
+  }
+  return HEALTH[health] ?? HEALTH.unknown;
+}
+
 function row(volume, isOpen) {
-  const health = HEALTH[volume.health] ?? HEALTH.unknown;
+  const health = healthOf(volume);
   const name = element('button.name', { id: `volume-${volume.id}`, type: 'button', 'aria-expanded': String(isOpen) }, volume.name);
   name.dataset.volume = volume.name;
   const [copying, read, written, wait] = rateTexts(volume.name);

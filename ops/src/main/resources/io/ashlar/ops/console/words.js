@@ -36,6 +36,7 @@ export const HEALTH = {
 
 export const URGENCY = {
   STOPPED: 'I/O blocked',
+  UNKNOWN: 'Unknown',
   AT_RISK: 'At risk',
   DEGRADED: 'Degraded',
   NOTICE: 'Notice',

@@ -8,15 +8,20 @@ import io.ashlar.common.config.Version;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.ops.action.Answers;
 import io.ashlar.ops.action.FreeCapacity;
 import io.ashlar.ops.action.PolicyChange;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Route;
+import io.ashlar.ops.explain.BalanceSummary;
+import io.ashlar.ops.report.OutagesReport;
 import io.ashlar.ops.report.StatusReport;
 import io.ashlar.ops.report.Warning;
 import java.time.Instant;
@@ -40,12 +45,21 @@ final class ClusterRoutes {
                     String version) {}
 
     record Health(
-            @JsonPropertyDescription("Whether there are no problems.") boolean healthy,
+            @JsonPropertyDescription(
+                            "Whether all servers are alive and have reported, and there are no problems.")
+                    boolean healthy,
             @JsonPropertyDescription("The leader of the metadata group.") String leader,
             int servers,
             int serversAlive,
             int volumes,
             int volumesDegraded,
+            @JsonPropertyDescription("Volumes that cannot be served.")
+                    Optional<Integer> volumesUnavailable,
+            @JsonPropertyDescription("Available volumes whose writes wait or fail.")
+                    Optional<Integer> volumesUnwritable,
+            @JsonPropertyDescription(
+                            "Live servers that have not yet reported their state to the leader.")
+                    List<String> serversUnknown,
             List<Warning> problems) {}
 
     record Token(
@@ -75,7 +89,10 @@ final class ClusterRoutes {
                                 "getHealth",
                                 READ_CLUSTER,
                                 "Shows the cluster's health and problems.")
-                        .answers(200, Health.class, ClusterRoutes::health),
+                        .answers(
+                                200,
+                                Health.class,
+                                call -> call.cluster().withClient(ClusterRoutes::health)),
                 Route.of(
                                 "GET /v1/token",
                                 "getToken",
@@ -99,11 +116,23 @@ final class ClusterRoutes {
                 Version.CURRENT);
     }
 
-    private static Health health(Call call) {
-        StatusReport status =
-                StatusReport.of(call.cluster().ask(new Query.ShowStatus(), Answer.Status.class));
+    private static Health health(MetadataClient metadata) {
+        Answer.Status answer =
+                Answers.expect(metadata.ask(new Query.ShowStatus()), Answer.Status.class);
+        Answer.Servers servers =
+                Answers.expect(metadata.ask(new Query.ListServers(true)), Answer.Servers.class);
+        StatusReport status = StatusReport.of(answer).with(BalanceSummary.ask(metadata));
+        OutagesReport outages = OutagesReport.ask(metadata, answer);
+        List<String> unknown =
+                servers.servers().stream()
+                        .filter(row ->
+                                row.state() == ServerState.ALIVE
+                                        && !servers.reports().containsKey(row.id()))
+                        .map(row -> row.id().name())
+                        .toList();
         return new Health(
-                status.problems().isEmpty()
+                unknown.isEmpty()
+                        && status.problems().isEmpty()
                         && status.volumesDegraded() == 0
                         && status.serversAlive() == status.servers(),
                 status.leader(),
@@ -111,6 +140,9 @@ final class ClusterRoutes {
                 status.serversAlive(),
                 status.volumes(),
                 status.volumesDegraded(),
+                outages.volumesUnavailable(),
+                outages.volumesUnwritable(),
+                unknown,
                 status.problems());
     }
 

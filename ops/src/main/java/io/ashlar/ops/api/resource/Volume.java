@@ -1,11 +1,19 @@
 package io.ashlar.ops.api.resource;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.api.route.Located;
+import io.ashlar.ops.explain.Conditions;
+import io.ashlar.ops.report.ConditionReport;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -27,15 +35,35 @@ record Volume(
                         "`healthy`, `degraded` or `unavailable`. Absent in the answer to a change.")
                 Optional<String> health,
         @JsonPropertyDescription(
+                        "What clients can do with it now. Absent in the answer to a change.")
+                Optional<ConditionReport> condition,
+        @JsonPropertyDescription(
                         "Describes its revert, restore or import, if one has not ended. It cannot be used until then.")
                 Optional<String> rewrite)
         implements Located {
 
     static Volume of(VolumeView view) {
-        return of(view.volume(), Optional.empty());
+        return of(view.volume(), Optional.empty(), Optional.empty());
     }
 
-    static Volume of(VolumeRow row, Optional<VolumeHealth> health) {
+    /** Describes listed volumes with their health. */
+    static List<Volume> of(MetadataClient metadata, Answer.Volumes listed) {
+        Map<VolumeId, VolumeCondition> conditions = Conditions.of(metadata::ask, listed);
+        List<Volume> volumes = new ArrayList<>();
+        for (VolumeRow row : listed.volumes()) {
+            Optional<VolumeCondition> condition = Optional.ofNullable(conditions.get(row.id()));
+            Optional<VolumeHealth> health = listed.healthOf(volumes.size());
+            volumes.add(
+                    of(
+                            row,
+                            condition.map(VolumeCondition::counts).or(() -> health),
+                            Optional.of(ConditionReport.of(condition))));
+        }
+        return volumes;
+    }
+
+    private static Volume of(
+            VolumeRow row, Optional<VolumeHealth> health, Optional<ConditionReport> condition) {
         return new Volume(
                 row.name(),
                 row.id().value(),
@@ -48,6 +76,7 @@ record Volume(
                 row.lease().holder().map(holder -> holder.server().name()),
                 health.map(known ->
                         known.state(row.policy().mirrors()).name().toLowerCase(Locale.ROOT)),
+                condition,
                 RewriteRow.describe(row));
     }
 

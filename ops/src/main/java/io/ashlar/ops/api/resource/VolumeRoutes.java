@@ -39,7 +39,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -198,8 +197,7 @@ final class VolumeRoutes {
         Answer.Volumes page =
                 call.cluster().ask(new Query.ListVolumes(true, selection), Answer.Volumes.class);
         return Paging.page(
-                IntStream.range(0, page.volumes().size())
-                        .mapToObj(i -> Volume.of(page.volumes().get(i), page.healthOf(i)))
+                call.cluster().withClient(metadata -> Volume.of(metadata, page)).stream()
                         .filter(volume ->
                                 call.text(LABEL).stream().allMatch(label -> has(volume, label)))
                         .toList(),
@@ -230,10 +228,9 @@ final class VolumeRoutes {
                         .ask(
                                 new Query.ListVolumes(true, VolumeSelection.named(name)),
                                 Answer.Volumes.class);
-        return found.volumes().stream()
-                .filter(row -> row.name().equals(name))
+        return call.cluster().withClient(metadata -> Volume.of(metadata, found)).stream()
+                .filter(volume -> volume.name().equals(name))
                 .findFirst()
-                .map(row -> Volume.of(row, found.healthOf(0)))
                 .orElseThrow(() ->
                         new StorageException(
                                 ErrorCode.NOT_FOUND, "there is no volume '" + name + "'"));
@@ -272,7 +269,8 @@ final class VolumeRoutes {
 
     private static Diagnosis explain(Call call) {
         VolumeView view = call.cluster().volumeOrRetained(call.volume());
-        return Diagnosis.of(VolumeDiagnosis.of(view, Overview.cluster(call.cluster())));
+        return Diagnosis.of(
+                VolumeDiagnosis.ask(call.cluster(), view, Overview.cluster(call.cluster())));
     }
 
     private static Volume changePolicy(Call call, Policy wanted) {

@@ -1,0 +1,77 @@
+package io.ashlar.ops.explain;
+
+import io.ashlar.common.api.Internal;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.VolumePages;
+import io.ashlar.metadata.model.VolumeCondition;
+import io.ashlar.metadata.model.VolumeRow;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Asks the metadata leader for the health of volumes. A leader of an earlier version has none. */
+@Internal
+public final class Conditions {
+
+    private Conditions() {}
+
+    /** Returns the conditions by volume id, without those of volumes that no longer exist. */
+    public static Map<VolumeId, VolumeCondition> of(
+            MetadataClient metadata, List<VolumeId> volumes) {
+        return of(metadata::ask, volumes);
+    }
+
+    private static Map<VolumeId, VolumeCondition> of(
+            Function<Query, Answer> group, List<VolumeId> volumes) {
+        Map<VolumeId, VolumeCondition> all = new HashMap<>();
+        for (int from = 0; from < volumes.size(); from += VolumePages.PAGE) {
+            List<VolumeId> page =
+                    volumes.subList(from, Math.min(volumes.size(), from + VolumePages.PAGE));
+            ask(group, new Query.ShowConditions(page), Answer.Conditions.class)
+                    .ifPresent(
+                            found -> found.conditions().forEach(one -> all.put(one.volume(), one)));
+        }
+        return all;
+    }
+
+    /** Returns the conditions of listed volumes. {@code group} may return or throw a rejection. */
+    public static Map<VolumeId, VolumeCondition> of(
+            Function<Query, Answer> group, Answer.Volumes listed) {
+        return of(group, listed.volumes().stream().map(VolumeRow::id).toList());
+    }
+
+    /** Returns the condition of one volume. */
+    public static Optional<VolumeCondition> of(MetadataClient metadata, VolumeId volume) {
+        return Optional.ofNullable(of(metadata, List.of(volume)).get(volume));
+    }
+
+    /** Counts the volumes that cannot be read or written. Each of them causes a problem. */
+    public static Optional<Answer.Outages> outages(MetadataClient metadata, Answer.Status status) {
+        return status.problems().isEmpty()
+                ? Optional.of(new Answer.Outages(0, 0))
+                : ask(metadata::ask, new Query.CountOutages(), Answer.Outages.class);
+    }
+
+    private static <A extends Answer> Optional<A> ask(
+            Function<Query, Answer> group, Query query, Class<A> expected) {
+        try {
+            Answer answer = group.apply(query);
+            if (answer instanceof Answer.Rejected(ErrorCode code, String message)) {
+                throw new StorageException(code, message);
+            }
+            return Optional.of(expected.cast(answer));
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.WRONG_VERSION) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.ashlar.ops.explain;
+
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.model.Problem;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Turns the leader's problems into findings, unless a diagnosis has a more detailed finding for
+ * them. A problem's message contains its cause and its remedy. A kind that is not known here is
+ * shown for the cluster, so that no problem goes unexplained.
+ */
+final class ProblemFindings {
+
+    private static final Set<String> DIAGNOSED =
+            Set.of(
+                    Problem.DEGRADED,
+                    Problem.UNAVAILABLE,
+                    Problem.WRITES_WAIT,
+                    Problem.SLOW_DEVICE,
+                    Problem.DEVICE_FULL,
+                    Problem.WAITS_FOR_SPACE,
+                    Problem.REWRITE_INTERRUPTED,
+                    Problem.BACKUP,
+                    Problem.NO_RUNNER,
+                    Problem.DEVICE_STUCK);
+
+    /** The kinds whose subject is a server. */
+    private static final Map<String, Urgency> OF_SERVERS =
+            Map.of(
+                    Problem.UNREACHABLE, Urgency.DEGRADED,
+                    Problem.DEVICE_HUNG, Urgency.AT_RISK,
+                    Problem.KEY_MISSING, Urgency.AT_RISK,
+                    Problem.STUCK, Urgency.NOTICE,
+                    Problem.MAINTENANCE, Urgency.NOTICE,
+                    Problem.MAINTENANCE_EXPIRED, Urgency.NOTICE);
+
+    /** The other kinds that are more urgent than a notice. */
+    private static final Map<String, Urgency> URGENT =
+            Map.of(
+                    Problem.UNREADABLE,
+                    Urgency.AT_RISK,
+                    Problem.COPY_STALLED,
+                    Urgency.DEGRADED,
+                    Problem.CERTIFICATE_EXPIRED,
+                    Urgency.AT_RISK,
+                    Problem.PEER_DOWN,
+                    Urgency.DEGRADED);
+
+    private ProblemFindings() {}
+
+    static List<Finding> ofServer(List<Problem> problems, ServerId server) {
+        return problems.stream()
+                .filter(problem ->
+                        OF_SERVERS.containsKey(problem.kind())
+                                && problem.subject().equals(server.name()))
+                .map(ProblemFindings::finding)
+                .toList();
+    }
+
+    static Optional<Explanation> ofCluster(List<Problem> problems) {
+        List<Finding> findings =
+                problems.stream()
+                        .filter(problem ->
+                                !DIAGNOSED.contains(problem.kind())
+                                        && !OF_SERVERS.containsKey(problem.kind()))
+                        .map(ProblemFindings::finding)
+                        .toList();
+        return findings.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Explanation.of("cluster", findings, ""));
+    }
+
+    static Finding finding(Problem problem) {
+        Urgency urgency =
+                OF_SERVERS.getOrDefault(
+                        problem.kind(), URGENT.getOrDefault(problem.kind(), Urgency.NOTICE));
+        return new Finding(urgency, problem.message(), "", "", "");
+    }
+}
