@@ -90,7 +90,9 @@ public final class ClusterDiagnosis {
     }
 
     private void examine(VolumeView view, Optional<VolumeCondition> condition) {
-        VolumeDiagnosis.causes(view, condition, cluster)
+        new CauseFindings(
+                        view, condition.orElseGet(() -> MirrorEstimate.of(view, cluster)), cluster)
+                .byCause()
                 .forEach((cause, finding) ->
                         causes.computeIfAbsent(cause, _ -> new Impact())
                                 .add(VolumeReference.of(view), finding));

@@ -73,7 +73,37 @@ final class ProblemFindings {
                 : Optional.of(Explanation.of("cluster", findings, ""));
     }
 
-    static Finding finding(Problem problem) {
+    static List<Finding> ofVolume(List<Problem> problems, String volume) {
+        return problems.stream()
+                .filter(problem -> problem.subject().equals(volume))
+                .flatMap(problem -> ofVolume(problem).stream())
+                .toList();
+    }
+
+    private static Optional<Finding> ofVolume(Problem problem) {
+        return switch (problem.kind()) {
+            case Problem.SCHEDULE ->
+                    Optional.of(
+                            new Finding(
+                                    Urgency.NOTICE,
+                                    "scheduled snapshots are failing",
+                                    problem.message(),
+                                    "The next snapshot is attempted at its scheduled time.",
+                                    "See 'ashlar snapshot schedules', or take a snapshot manually."));
+            case Problem.UNREADABLE ->
+                    Optional.of(
+                            new Finding(
+                                    Urgency.AT_RISK,
+                                    "a block is unreadable",
+                                    problem.message(),
+                                    "Reads of that block fail.",
+                                    ""));
+            case Problem.COPY_STALLED -> Optional.of(finding(problem));
+            default -> Optional.empty();
+        };
+    }
+
+    private static Finding finding(Problem problem) {
         Urgency urgency =
                 OF_SERVERS.getOrDefault(
                         problem.kind(), URGENT.getOrDefault(problem.kind(), Urgency.NOTICE));

@@ -1,0 +1,192 @@
+package io.ashlar.ops.explain;
+
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.VolumeCondition;
+import io.ashlar.metadata.model.VolumeFault;
+import io.ashlar.metadata.model.VolumeView;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Examines each extent of a volume, and collects each cause once. */
+final class VolumeCauses {
+
+    private final VolumeView view;
+    private final ClusterTables cluster;
+    private final VolumeCondition condition;
+    private final Map<Cause, Extents> causes = new LinkedHashMap<>();
+
+    /** The mirrors that the tables show as usable, but that are not. */
+    private final Map<MirrorId, VolumeFault.Kind> unusable = new HashMap<>();
+
+    VolumeCauses(VolumeView view, VolumeCondition condition, ClusterTables cluster) {
+        this.view = view;
+        this.cluster = cluster;
+        this.condition = condition;
+        for (VolumeFault.Kind kind :
+                List.of(
+                        VolumeFault.Kind.SUSPECT,
+                        VolumeFault.Kind.CUT_OFF,
+                        VolumeFault.Kind.HUNG)) {
+            condition
+                    .fault(kind)
+                    .ifPresent(
+                            fault -> fault.mirrors().forEach(mirror -> unusable.put(mirror, kind)));
+        }
+        condition.faults().forEach(this::examine);
+        view.extents().forEach(this::examine);
+    }
+
+    /** Returns the causes, in the order in which they were found. */
+    Map<Cause, Extents> all() {
+        return causes;
+    }
+
+    /** The number of extents that a cause affects, and the highest urgency among them. */
+    static final class Extents {
+        private int count;
+        private Urgency worst = Urgency.HEALTHY;
+
+        int count() {
+            return count;
+        }
+
+        Urgency worst() {
+            return worst;
+        }
+
+        private void add(Urgency urgency) {
+            count++;
+            worst = urgency.compareTo(worst) < 0 ? urgency : worst;
+        }
+    }
+
+    private void examine(VolumeFault fault) {
+        Cause own = new Cause.OfVolume(fault.kind(), fault.servers(), fault.subject());
+        switch (fault.kind()) {
+            case POWER_LOSS, NO_PARENT, WAITS_FOR_DEVICE -> addCause(own, Urgency.STOPPED);
+            case PARENT_STALE, PARENT_OVERRIDDEN, UNREPORTED -> addCause(own, Urgency.UNKNOWN);
+            case NO_KEY ->
+                    view.volume()
+                            .policy()
+                            .key()
+                            .ifPresent(key ->
+                                    addCause(new Cause.Locked(key.master()), Urgency.STOPPED));
+            case NO_MIRROR, TOO_FEW_COPIES, DEVICE_FULL, SUSPECT, CUT_OFF, HUNG -> {} // by extent
+            case REWRITE, UNREADABLE_BLOCK, WRITES_UNREPORTED -> {} // by problem, or in the outlook
+        }
+    }
+
+    private void examine(ExtentRow extent) {
+        int wanted = view.volume().policy().mirrors();
+        int usable = usableServers(extent);
+        if (usable == 0
+                && extent.current().stream()
+                        .anyMatch(mirror -> unusable.get(mirror) == VolumeFault.Kind.SUSPECT)) {
+            usable = 1; // the takeover continues with one, or a finding says what it waits for
+        }
+        Urgency urgency = urgency(usable, wanted);
+        if (usable > 0
+                && usable < minCopies()
+                && condition.fault(VolumeFault.Kind.TOO_FEW_COPIES).isPresent()) {
+            addCause(new Cause.TooFewCopies(), Urgency.STOPPED);
+        }
+        for (MirrorId mirror : extent.mirrors()) {
+            // If I/O is blocked, only an in-sync mirror can unblock it, because only those have all
+            // acknowledged writes. The other mirrors are less urgent.
+            boolean awaited = usable > 0 || extent.inSync().contains(mirror);
+            cause(extent, mirror)
+                    .ifPresent(cause ->
+                            addCause(
+                                    cause,
+                                    awaited || cause instanceof Cause.Behind
+                                            ? urgency
+                                            : Urgency.DEGRADED));
+        }
+        for (MirrorId mirror : extent.mirrors()) {
+            LocationRow location = location(mirror);
+            if (cluster.reachable(location) && cluster.slow(location.device())) {
+                addCause(
+                        new Cause.DeviceSlow(location.server(), location.device()),
+                        Urgency.DEGRADED);
+            }
+            if (cluster.alive(location.server()) && cluster.full(location.device())) {
+                addCause(
+                        new Cause.DeviceFull(location.server(), location.device()),
+                        Urgency.AT_RISK);
+            }
+        }
+        if (extent.mirrors().size() - extent.retiring().size() < wanted) {
+            addCause(new Cause.NoPlace(), urgency);
+        }
+    }
+
+    private int minCopies() {
+        return view.volume().policy().minCopies();
+    }
+
+    /** Counts the servers with a usable in-sync mirror. During a move, one server may have two. */
+    private int usableServers(ExtentRow extent) {
+        return (int)
+                extent.current().stream()
+                        .filter(this::usable)
+                        .map(mirror -> location(mirror).server())
+                        .distinct()
+                        .count();
+    }
+
+    private static Urgency urgency(int usable, int wanted) {
+        if (usable == 0) {
+            return Urgency.STOPPED;
+        }
+        if (usable >= wanted) {
+            return Urgency.NOTICE;
+        }
+        return usable == 1 ? Urgency.AT_RISK : Urgency.DEGRADED;
+    }
+
+    private void addCause(Cause cause, Urgency urgency) {
+        causes.computeIfAbsent(cause, _ -> new Extents()).add(urgency);
+    }
+
+    private Optional<Cause> cause(ExtentRow extent, MirrorId mirror) {
+        LocationRow location = location(mirror);
+        if (extent.rolledBack().contains(mirror)) {
+            return Optional.of(new Cause.RolledBack(location.server()));
+        }
+        if (!cluster.alive(location.server())) {
+            return Optional.of(new Cause.ServerGone(location.server()));
+        }
+        if (!cluster.online(location.device())) {
+            return Optional.of(new Cause.DeviceFailed(location.server(), location.device()));
+        }
+        VolumeFault.Kind fault = unusable.get(mirror);
+        if (fault != null) {
+            return Optional.of(
+                    fault == VolumeFault.Kind.SUSPECT
+                            ? new Cause.Suspect(location.server())
+                            : fault == VolumeFault.Kind.HUNG
+                                    ? new Cause.DeviceHung(location.server())
+                                    : new Cause.CutOff(location.server()));
+        }
+        if (extent.retiring().contains(mirror)) {
+            return Optional.of(new Cause.Leaving(location.server()));
+        }
+        return extent.inSync().contains(mirror)
+                ? Optional.empty()
+                : Optional.of(new Cause.Behind(location.server()));
+    }
+
+    boolean usable(MirrorId mirror) {
+        return cluster.reachable(location(mirror)) && !unusable.containsKey(mirror);
+    }
+
+    LocationRow location(MirrorId mirror) {
+        return Objects.requireNonNull(view.locations().get(mirror), "a mirror without a location");
+    }
+}
