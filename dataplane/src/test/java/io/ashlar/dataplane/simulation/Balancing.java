@@ -62,6 +62,10 @@ final class Balancing {
         this.enabled = Math.floorMod(world.seed(), 14) == 9;
     }
 
+    boolean enabled() {
+        return enabled;
+    }
+
     /** Returns the report for a server's heartbeat. */
     ServerReport report(Server server) {
         if (!enabled) {

@@ -151,6 +151,11 @@ interface BugInjector {
         return move;
     }
 
+    /** A server sends this report with its heartbeat. */
+    default ServerReport reports(ServerReport report) {
+        return report;
+    }
+
     /** The servers' reports, as the leader's repairs see them. */
     default Map<ServerId, ServerReport> repairsSee(Map<ServerId, ServerReport> reports) {
         return reports;

@@ -99,6 +99,11 @@ final class Checks implements Checker {
         }
     }
 
+    /** Ends all checks, before a phase whose requests are not in the history. */
+    void stop() {
+        listeners.clear();
+    }
+
     private void each(Event event, Consumer<Checker> action) {
         for (Checker watch : listeners.getOrDefault(event, List.of())) {
             action.accept(watch);

@@ -119,7 +119,15 @@ enum PlantedBug {
             "H39: a resync overwrites the last good version", DamageBugs.TargetNotAsked::new),
     LOST_COPIED_AS_HOLE("P10: a lost version is copied as a hole", DamageBugs.LostAsHole::new),
     OLD_VERSIONS_NOT_REPAIRED("P10: the scrub repairs no old version", DamageBugs.NotScrubbed::new),
-    REPAIR_OVERTAKEN("H16: repaired versions leave the ordered stream", DamageBugs.LateRepair::new);
+    REPAIR_OVERTAKEN("H16: repaired versions leave the ordered stream", DamageBugs.LateRepair::new),
+    HEALTH_TRUSTS_SUSPECTS(
+            "health: a mirror that lost power counts as a copy", HealthBugs.NoSuspects::new),
+    HEALTH_IGNORES_SPACE(
+            "health: a volume on a full device is writable", HealthBugs.FullIgnored::new),
+    HEALTH_COUNTS_IN_SYNC_SET(
+            "health: an unreachable member adds tolerance", HealthBugs.InSyncCounted::new),
+    HEALTH_IGNORES_MIN_COPIES(
+            "health: writes survive as many failures as reads", HealthBugs.MinCopiesIgnored::new);
 
     private final String rule;
 

@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.simulation;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
@@ -18,10 +19,12 @@ import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.DeviceChecks;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.ServerReport;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -171,14 +174,40 @@ final class ServerProcess {
         world.metadata()
                 .ask(
                         this,
-                        new Query.Heartbeat(
-                                server.id(), nonce, world.metadata().balancing().report(server)),
+                        new Query.Heartbeat(server.id(), nonce, world.injector().reports(report())),
                         answer -> {
                             if (answer instanceof Answer.Heard heard) {
                                 heard(heard);
                             }
                         });
         after(world.rng().between(Nanos.millis(400), Nanos.millis(600)), this::heartbeat);
+    }
+
+    private ServerReport report() {
+        DeviceId device = server.device().device();
+        ServerReport report = world.metadata().balancing().report(server);
+        if (world.checkingHealth()) {
+            long free = Math.min(1L << 39, server.device().roomBytes());
+            report =
+                    new ServerReport(
+                                    "",
+                                    List.of(),
+                                    List.of(new ServerReport.DeviceSpace(device, 1L << 39, free)))
+                            .withAbilities(ServerReport.ABILITIES);
+        }
+        List<MirrorId> suspects =
+                mirrors.values().stream()
+                        .filter(mirror -> mirror.standing().suspect())
+                        .map(Mirror::id)
+                        .sorted(Comparator.comparingLong(MirrorId::value))
+                        .toList();
+        return report.withLoad(
+                report.load()
+                        .withDeviceChecks(
+                                new DeviceChecks(
+                                        quarantined ? List.of() : List.of(device),
+                                        List.of(),
+                                        suspects)));
     }
 
     private void heard(Answer.Heard heard) {

@@ -15,6 +15,7 @@ final class SinglePathClient extends Client {
     private final List<Attempt> givenUp = new ArrayList<>();
     private Optional<ClientConnection> clientConnection = Optional.empty();
     private boolean attached;
+    private boolean left;
     private long connection;
     private int nextServer;
 
@@ -35,6 +36,9 @@ final class SinglePathClient extends Client {
         clientConnection.ifPresent(ClientConnection::close);
         clientConnection = Optional.empty();
         long asked = ++connection;
+        if (left) {
+            return;
+        }
         Server target = world.servers().get(nextServer++ % world.servers().size());
         world.eventQueue().after(world.clientDelay(), () -> call(target, asked));
         world.eventQueue()
@@ -124,5 +128,11 @@ final class SinglePathClient extends Client {
     @Override
     boolean repeats(Result result) {
         return false;
+    }
+
+    /** Disconnects permanently. */
+    void leave() {
+        left = true;
+        reconnect();
     }
 }

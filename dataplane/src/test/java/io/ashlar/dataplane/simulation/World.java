@@ -55,6 +55,7 @@ final class World {
     private final Snapshotter snapshotter;
     private long completed;
     private boolean calm;
+    private boolean checkingHealth;
     private OptionalLong leaseFollowedAt = OptionalLong.empty();
     private boolean allIsWell;
 
@@ -166,6 +167,16 @@ final class World {
 
     Checker watch() {
         return checks;
+    }
+
+    /** Ends the checks of the protocol. From now on, the servers report their true free space. */
+    void beginHealthCheck() {
+        checks.stop();
+        checkingHealth = true;
+    }
+
+    boolean checkingHealth() {
+        return checkingHealth;
     }
 
     Network network() {
