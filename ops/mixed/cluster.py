@@ -56,7 +56,7 @@ class Cluster:
     def device(self, machine: str) -> pathlib.Path:
         return self.disks[machine].path / "device"
 
-    def start(self, machine: str, identity: str | None = None) -> None:
+    def start(self, machine: str, identity: str | None = None, with_keys: bool = True) -> None:
         """Call from the main thread only: a daemon dies with the thread that started it."""
         name = identity or machine
         if name in PEERS:
@@ -69,7 +69,7 @@ class Cluster:
                      "--peer", f"{host(machine)}:{PEER_PORT}",
                      "--nbd", f"{host(machine)}:{NBD_PORT}",
                      "--nvme", f"{host(machine)}:{NVME_PORT}",
-                     "--master-key", str(self.key_files[0])]
+                     *(["--master-key", str(self.key_files[0])] if with_keys else [])]
         self._ready_file(machine).unlink(missing_ok=True)
         self._processes[machine] = self.spawn(
             machine, *words, "--dir", self.data(machine), "--ready-file", self._ready_file(machine))

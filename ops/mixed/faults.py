@@ -7,6 +7,7 @@ from .connection import Connection
 from .content import MIB, SECTOR
 from .errors import Unavailable, Violation
 from .load import Step, step
+from .task import Task
 from .volume import Change
 
 
@@ -120,9 +121,15 @@ def fill_file_systems(s: Step) -> None:
 
 @step
 def fill_devices(s: Step) -> None:
-    """Fills two devices with one volume, and then frees up to 2 MiB."""
     task = s.task()
-    server, spare = s.rng.choice(SERVERS), s.rng.choice([0, 1, 2]) * MIB
+    fill_two_devices(task, s.rng.choice(SERVERS), spare=s.rng.choice([0, 1, 2]) * MIB)
+    with s.load():
+        _last(s, 3)
+        task.command("volume", "delete", "filler", "--force", done_if="NOT_FOUND")
+
+
+def fill_two_devices(task: Task, server: str, spare: int) -> None:
+    """Writes to the new volume 'filler' until it gets ENOSPC, and then frees `spare` bytes."""
     task.command("volume", "create", "filler", "--size", DEVICE_BYTES, "--mirrors", 2,
                  done_if="ALREADY_EXISTS")
 
@@ -140,6 +147,3 @@ def fill_devices(s: Step) -> None:
         raise Violation(f"a device of {DEVICE_BYTES} bytes took as much data without ENOSPC")
 
     task.retry(fill)
-    with s.load():
-        _last(s, 3)
-        task.command("volume", "delete", "filler", "--force", done_if="NOT_FOUND")

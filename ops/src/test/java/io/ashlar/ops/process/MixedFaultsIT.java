@@ -19,7 +19,7 @@ class MixedFaultsIT {
     private static final Duration LIMIT = Duration.ofMinutes(20);
 
     private static final String STEPS =
-            "roll-back-stopped-server,duplicate-server,grow-during-snapshot,flush-long-after-power-cut,kill-servers";
+            "roll-back-stopped-server,duplicate-server,grow-during-snapshot,flush-long-after-power-cut,resume-after-power-cut,kill-servers";
     private static final String OPERATIONS =
             "snapshot,group-snapshot,clone-of-clone,delete-origin,grow,revert,incremental-backup,restore-over-volume,handover,create-encrypted";
 
@@ -44,6 +44,15 @@ class MixedFaultsIT {
                 "mixed-recovery",
                 "damage-blocks,damage-before-move,partition-servers,partition-cluster,repair-on-nearly-full-devices",
                 "interrupt-revert,interrupt-import,interrupt-restore,interrupt-restore-as-new-volume,clone,move-mirror");
+    }
+
+    @Test
+    @Tag("full")
+    void reportsTrueHealth() {
+        run(
+                "mixed-health",
+                "health-under-lasting-faults,resume-after-power-cut,kill-servers",
+                "clone");
     }
 
     private static void run(String directory, String steps, String operations) {
