@@ -36,7 +36,12 @@ final class HealthBugs {
                             .filter(fault -> fault.kind() != VolumeFault.Kind.DEVICE_FULL)
                             .toList();
             return new VolumeCondition(
-                    right.volume(), right.inSync(), right.usable(), faults, right.tolerance());
+                    right.volume(),
+                    right.inSync(),
+                    right.reachable(),
+                    right.usable(),
+                    faults,
+                    right.tolerance());
         }
     }
 
@@ -63,6 +68,7 @@ final class HealthBugs {
         return new VolumeCondition(
                 right.volume(),
                 right.inSync(),
+                right.reachable(),
                 right.usable(),
                 right.faults(),
                 right.tolerance()

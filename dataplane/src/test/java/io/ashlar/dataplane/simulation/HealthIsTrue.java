@@ -230,10 +230,11 @@ final class HealthIsTrue {
         }
         for (MirrorId mirror : fault.get().mirrors()) {
             ExtentRow row = world.row(world.extentOf(mirror));
-            if (!world.metadata()
-                    .override(
-                            new Command.OverrideInSync(
-                                    row.id(), row.setVersion(), mirror, "op", "resume", 1))) {
+            var override =
+                    new Command.OverrideInSync(
+                            row.id(), row.setVersion(), mirror, "op", "resume", 1);
+            if (!(world.metadata().own(new Command.ResumeInSync(override))
+                    instanceof Answer.Done)) {
                 throw new Violation(NAME, "the override is refused: " + waiting);
             }
         }

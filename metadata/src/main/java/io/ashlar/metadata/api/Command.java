@@ -610,6 +610,13 @@ public sealed interface Command {
     @Internal
     record OverrideWithZeros(OverrideInSync override) implements Command {}
 
+    /**
+     * An override that loses no flushed write. It is refused unless its mirror is in sync, and
+     * every mirror that it keeps has been checked for a rollback.
+     */
+    @Internal
+    record ResumeInSync(OverrideInSync override) implements Command {}
+
     /** Internal to the leader: ends a server's session. */
     record ExpireServer(ServerId server, long nonce) implements Command {}
 

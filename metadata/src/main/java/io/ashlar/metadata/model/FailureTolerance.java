@@ -11,7 +11,7 @@ import java.util.List;
  * @param reads how many servers may fail, whichever they are, while the volume stays readable
  * @param writes how many may fail while it stays writable, provided that it is writable now
  * @param limit what one failure more than {@code reads} could take away
- * @param critical the servers whose failure alone would stop the volume for that reason
+ * @param critical the servers whose failure alone would stop the volume
  * @param metadataPeers how many metadata peers may fail while the group keeps its quorum
  */
 @Internal
@@ -26,7 +26,9 @@ public record FailureTolerance(
         /** A server with the master key. */
         KEY,
         /** The quorum, without which no client attaches and no failed mirror is removed. */
-        METADATA
+        METADATA,
+        /** Different ones of these, for different critical servers. */
+        SEVERAL
     }
 
     /** Copies the list. */

@@ -10,6 +10,7 @@ import java.util.Optional;
  * survive. Every command, route and metric takes its health from this record.
  *
  * @param inSync the number of in-sync mirrors of the worst extent, according to the tables
+ * @param reachable the number of those on an online device of a live, reachable server
  * @param usable the number of servers with a mirror that a takeover would keep, in the worst extent
  * @param faults the most severe first
  * @param tolerance empty if the volume is unavailable, or if a report that it depends on is missing
@@ -18,6 +19,7 @@ import java.util.Optional;
 public record VolumeCondition(
         VolumeId volume,
         int inSync,
+        int reachable,
         int usable,
         List<VolumeFault> faults,
         Optional<FailureTolerance> tolerance) {

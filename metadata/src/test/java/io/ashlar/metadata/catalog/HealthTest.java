@@ -6,22 +6,28 @@ import static io.ashlar.metadata.catalog.Cluster.holder;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.catalog.rules.MaintenanceRule;
 import io.ashlar.metadata.model.DeviceChecks;
+import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.FailureTolerance;
 import io.ashlar.metadata.model.FailureTolerance.Limit;
+import io.ashlar.metadata.model.FlushedPosition;
+import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MaintenanceWindow;
 import io.ashlar.metadata.model.Problem;
@@ -42,12 +48,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the model of health. The simulator compares it with what clients get. */
 class HealthTest {
@@ -234,6 +243,7 @@ class HealthTest {
                         db.volume().id(),
                         3,
                         3,
+                        3,
                         List.of(),
                         Optional.of(new FailureTolerance(2, 1, Limit.MIRRORS, List.of(), 0))),
                 condition(db));
@@ -398,6 +408,8 @@ class HealthTest {
         VolumeView db = create("db", 3);
         VolumeView strict = create("strict", new VolumePolicy(3, 3));
         checks(1, List.of(device(1)), List.of());
+        assertEquals(List.of(Kind.HUNG), faults(strict), "a takeover drops the mirror");
+        submit(new Command.AcquireLease(strict.volume().id(), holder(2, 1), false));
 
         assertEquals(List.of(Kind.HUNG), faults(db));
         assertEquals(1, tolerance(db).reads());
@@ -479,5 +491,121 @@ class HealthTest {
         moveTo(3, "10.0.0.3");
 
         assertEquals(1, tolerance(db, List.of("m1@10.0.1.1:7100"), Set.of()).reads());
+    }
+
+    @Test
+    void everyServerThatAVolumeNeedsIsCritical() {
+        VolumeView secret =
+                create(
+                        "secret",
+                        new VolumePolicy(1, 1)
+                                .withKey(
+                                        Optional.of(
+                                                new WrappedKey(
+                                                        UUID.randomUUID(), MASTER, "c2VhbGVk"))));
+        Set<ServerId> needed = new TreeSet<>();
+        secret.locations().values().forEach(at -> needed.add(at.server()));
+        int other =
+                IntStream.rangeClosed(1, 3)
+                        .filter(n -> !needed.contains(server(n)))
+                        .findFirst()
+                        .orElseThrow();
+        IntStream.rangeClosed(1, 3).filter(n -> n != other).forEach(n -> keys(n, Set.of()));
+        needed.add(server(other));
+
+        assertEquals(
+                new FailureTolerance(0, 0, Limit.SEVERAL, List.copyOf(needed), 0),
+                tolerance(secret));
+    }
+
+    @Test
+    void noMoreVolumesAreTakenOverWhileTheFirstOnesRecover() {
+        IntStream.range(0, 300).forEach(i -> create("v" + i, 3));
+        losePower(1);
+        List<String> first = toTakeOver();
+        assertEquals(256, first.size());
+
+        for (String name : first) {
+            submit(
+                    new Command.AcquireLease(
+                            catalog.tables().names().get(name).orElseThrow(), holder(2, 1), false));
+        }
+        assertEquals(List.of(), toTakeOver());
+    }
+
+    /** Takes over a volume with all its members, in a new epoch that starts at this seq. */
+    private void activate(VolumeView view, long firstSeq) {
+        VolumeId id = view.volume().id();
+        Answer.LeaseGranted grant =
+                (Answer.LeaseGranted) submit(new Command.AcquireLease(id, holder(1, 1), false));
+        for (ExtentRow row : grant.view().extents()) {
+            submit(
+                    new Command.ChangeMembers(
+                            List.of(
+                                    new Command.Activate(
+                                            row.id(),
+                                            grant.epoch(),
+                                            row.setVersion(),
+                                            row.inSync(),
+                                            firstSeq,
+                                            row.overridden()))));
+        }
+        submit(new Command.ReleaseLease(id, holder(1, 1), grant.epoch()));
+    }
+
+    private void resume(VolumeView view) {
+        for (ExtentId id : view.volume().extents()) {
+            submit(new Command.ResumeInSync(overrideOnFirstServer(id)));
+        }
+    }
+
+    private Command.OverrideInSync overrideOnFirstServer(ExtentId extent) {
+        ExtentRow row = catalog.tables().extents().get(extent).orElseThrow();
+        MirrorId mirror =
+                row.mirrors().stream()
+                        .filter(id ->
+                                catalog.tables()
+                                        .locations()
+                                        .get(id)
+                                        .orElseThrow()
+                                        .server()
+                                        .equals(server(1)))
+                        .findFirst()
+                        .orElseThrow();
+        return new Command.OverrideInSync(extent, row.setVersion(), mirror, "op", "power cut", 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, UNKNOWN", "5, YES"})
+    void aParentSnapshotIsInDoubtOnlyIfAnOverrideWentBackBeforeIt(long firstSeq, Verdict readable) {
+        VolumeView base = create("base", 3);
+        VolumeView clone = cloneOf(base, "clone", 3);
+        activate(base, 1);
+        expire(3);
+        resume(base);
+        LongStream.range(0, 2 * ExtentRow.MOST_EPOCHS).forEach(i -> activate(base, firstSeq + i));
+
+        assertEquals(readable, condition(clone).readable());
+    }
+
+    @Test
+    void aResumeNeverPromotesAMirrorThatWasRolledBack() {
+        VolumeView db = create("db", 3);
+        activate(db, 1);
+        expire(2);
+        expire(3);
+        Command.OverrideInSync listed = overrideOnFirstServer(db.volume().extents().getFirst());
+        InSyncMirror member =
+                new InSyncMirror(
+                        listed.mirror(),
+                        db.volume().id(),
+                        listed.setVersion(),
+                        FlushedPosition.NONE);
+        submit(new Command.ReportRollback(holder(1, 1), device(1), List.of(member)));
+
+        Answer.Rejected refused =
+                assertInstanceOf(
+                        Answer.Rejected.class, catalog.submit(new Command.ResumeInSync(listed)));
+        assertTrue(refused.message().contains("could lose flushed writes"), refused.message());
     }
 }

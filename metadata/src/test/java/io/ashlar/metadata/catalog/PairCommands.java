@@ -165,6 +165,7 @@ final class PairCommands {
                         Optional.empty()),
                 override,
                 new Command.OverrideWithZeros(override),
+                new Command.ResumeInSync(override),
                 new Command.RelistMirror(
                         cluster.process(3), new UnlistedMirror(last, id, extent.id(), device(3))),
                 // These two come from a deposed coordinator.

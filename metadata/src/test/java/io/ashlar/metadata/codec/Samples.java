@@ -630,7 +630,9 @@ public final class Samples {
                         new Command.CreateToken(
                                 "ci", "ab", Role.VOLUMES, "ci-", QUOTA, Duration.ofDays(90)),
                         STORAGE),
-                new Command.ReportCertificates(CERTIFICATES.daemon(), CERTIFICATES.certificates()));
+                new Command.ReportCertificates(CERTIFICATES.daemon(), CERTIFICATES.certificates()),
+                new Command.ResumeInSync(
+                        new Command.OverrideInSync(EXTENT, 3, MIRROR, "op", "power cut", 5)));
     }
 
     private static final ServerReport REPORT =
@@ -1136,6 +1138,7 @@ public final class Samples {
                                         new VolumeCondition(
                                                 VOLUME,
                                                 3,
+                                                2,
                                                 0,
                                                 List.of(
                                                         new VolumeFault(
@@ -1147,6 +1150,7 @@ public final class Samples {
                                         new VolumeCondition(
                                                 VOLUME,
                                                 2,
+                                                1,
                                                 1,
                                                 List.of(
                                                         VolumeFault.of(

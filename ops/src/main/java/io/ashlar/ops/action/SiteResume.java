@@ -284,13 +284,14 @@ public final class SiteResume {
                     extent.inSync().stream().filter(kept::contains).findFirst().orElseThrow();
             Answers.expect(
                     metadata.submit(
-                            new Command.OverrideInSync(
-                                    extent.id(),
-                                    extent.setVersion(),
-                                    member,
-                                    operator,
-                                    REASON,
-                                    System.currentTimeMillis())),
+                            new Command.ResumeInSync(
+                                    new Command.OverrideInSync(
+                                            extent.id(),
+                                            extent.setVersion(),
+                                            member,
+                                            operator,
+                                            REASON,
+                                            System.currentTimeMillis()))),
                     Answer.Done.class);
         }
     }

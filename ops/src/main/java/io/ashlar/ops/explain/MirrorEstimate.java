@@ -62,6 +62,6 @@ final class MirrorEstimate {
         if (usable > 0 && usable < policy.minCopies()) {
             faults.add(VolumeFault.of(VolumeFault.Kind.TOO_FEW_COPIES, List.of(), ""));
         }
-        return new VolumeCondition(view.volume().id(), inSync, usable, faults, tolerance);
+        return new VolumeCondition(view.volume().id(), inSync, usable, usable, faults, tolerance);
     }
 }

@@ -46,6 +46,8 @@ final class Outlook {
                                 case MIRRORS -> "no other server has all acknowledged writes";
                                 case PARENT -> "no other server has its parent snapshot";
                                 case KEY -> "no other server has its master key";
+                                case SEVERAL ->
+                                        "it needs each of them, for a mirror, a parent, a key or the metadata quorum";
                                 case METADATA ->
                                         "the metadata group would lose its quorum with that machine";
                             });
@@ -54,7 +56,7 @@ final class Outlook {
                 .formatted(
                         Count.of(tolerance.reads(), "more server"),
                         switch (tolerance.limit()) {
-                            case MIRRORS -> "";
+                            case MIRRORS, SEVERAL -> "";
                             case PARENT -> "; the limit is the mirrors of its parent snapshot";
                             case KEY -> "; the limit is the servers that have its master key";
                             case METADATA ->

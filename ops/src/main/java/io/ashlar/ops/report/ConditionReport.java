@@ -19,6 +19,8 @@ public record ConditionReport(
         @JsonPropertyDescription(
                         "`yes`, `no` or `unknown`: whether a client can write anywhere in it.")
                 String writable,
+        @JsonPropertyDescription("The number of usable mirrors of its worst extent.")
+                Optional<Integer> usableMirrors,
         @JsonPropertyDescription(
                         "How many servers may fail while it stays readable. Absent if it is unavailable, or this is unknown.")
                 Optional<Integer> toleratedFailures,
@@ -26,7 +28,7 @@ public record ConditionReport(
                         "How many servers may fail while it stays writable. Absent unless it is writable.")
                 Optional<Integer> toleratedFailuresForWrites,
         @JsonPropertyDescription(
-                        "`mirrors`, `parent`, `key` or `metadata`: what limits `toleratedFailures`.")
+                        "`mirrors`, `parent`, `key`, `metadata` or `several`: what limits `toleratedFailures`.")
                 Optional<String> limitedBy,
         @JsonPropertyDescription("How many metadata peers may fail.")
                 Optional<Integer> toleratedPeerFailures,
@@ -43,6 +45,7 @@ public record ConditionReport(
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
+                    Optional.empty(),
                     List.of());
 
     /** Builds the report of a condition, if the metadata leader has provided one. */
@@ -55,6 +58,7 @@ public record ConditionReport(
         return new ConditionReport(
                 word(condition.readable()),
                 word(condition.writable()),
+                Optional.of(condition.usable()),
                 tolerance.map(FailureTolerance::reads),
                 tolerance
                         .filter(_ -> condition.writable() == Verdict.YES)

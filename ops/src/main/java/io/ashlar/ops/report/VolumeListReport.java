@@ -24,7 +24,7 @@ public record VolumeListReport(List<Row> volumes, Optional<String> next) impleme
 
         /** Adds to the state of the mirrors what it does not show. */
         String healthText() {
-            String state = volume.healthText();
+            String state = volume.healthText(condition.usableMirrors());
             if (volume.rewrite().isPresent()
                     || volume.health().equals("unavailable")
                     || condition.causes().isEmpty()) {

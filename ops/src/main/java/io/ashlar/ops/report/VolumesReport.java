@@ -67,15 +67,18 @@ public record VolumesReport(List<Volume> volumes, Optional<String> next) impleme
                     epoch,
                     word(condition.counts().state(mirrors)),
                     Optional.of(condition.inSync()),
-                    Optional.of(condition.usable()),
+                    Optional.of(condition.reachable()),
                     labels,
                     formerNames);
         }
 
-        String healthText() {
+        String healthText(Optional<Integer> usable) {
             String mirrorState =
                     health.equals("degraded")
-                            ? "degraded " + mirrorsReachable.orElse(0) + "/" + mirrors
+                            ? "degraded "
+                                    + usable.or(() -> mirrorsReachable).orElse(0)
+                                    + "/"
+                                    + mirrors
                             : health;
             if (rewrite().isEmpty()) {
                 return mirrorState;
@@ -162,7 +165,7 @@ public record VolumesReport(List<Volume> volumes, Optional<String> next) impleme
 
         /** Formats the next page. Only the first page has headings. */
         public String text(VolumesReport page) {
-            page.volumes.forEach(volume -> row(volume, volume.healthText()));
+            page.volumes.forEach(volume -> row(volume, volume.healthText(Optional.empty())));
             return table.take();
         }
 

@@ -129,8 +129,8 @@ function row(volume, isOpen) {
 }
 
 /** Draws a block for each configured mirror, filled if the mirror is in sync and reachable. */
-function copies({ mirrors, mirrorsReachable }) {
-  const usable = mirrorsReachable ?? 0;
+function copies({ mirrors, mirrorsReachable, condition }) {
+  const usable = condition.usableMirrors ?? mirrorsReachable ?? 0;
   const blocks = Array.from({ length: mirrors }, (_, i) => element(i < usable ? 'i' : 'i.missing'));
   return element('span.copies', {}, element('span', { 'aria-hidden': 'true' }, ...blocks), `${usable} of ${mirrors}`);
 }

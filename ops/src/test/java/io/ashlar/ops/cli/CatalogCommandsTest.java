@@ -28,6 +28,7 @@ class CatalogCommandsTest {
             volume import: StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot
             volume label: SetLabels
             volume override: OverrideInSync OverrideWithZeros
+            resume: ResumeInSync
             volume publish: PublishVolume
             volume rekey: ConfigureVolume
             volume rename: RenameVolume

@@ -115,7 +115,7 @@ public final class ClusterHealth {
         affected.add(extent.volume());
         int wanted = tables.volumes().get(extent.volume()).orElseThrow().policy().mirrors();
         ExtentMembers members = ExtentMembers.of(tables, health.states(), extent);
-        if (ExtentMembers.servers(members.kept()).size() < wanted) {
+        if (!members.suspect().isEmpty() && ExtentMembers.servers(members.kept()).size() < wanted) {
             degradedIds.add(extent.volume());
             suspectExtents += ExtentMembers.servers(members.reachable()).size() < wanted ? 0 : 1;
         }

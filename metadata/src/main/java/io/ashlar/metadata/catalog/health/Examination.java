@@ -4,6 +4,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.ExtentMembers;
+import io.ashlar.metadata.catalog.rules.LeaseRule;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.FailureTolerance;
 import io.ashlar.metadata.model.LocationRow;
@@ -30,6 +31,7 @@ final class Examination {
     private final VolumeRow volume;
     private final Map<VolumeFault.Kind, Found> found = new EnumMap<>(VolumeFault.Kind.class);
     private int inSync = Integer.MAX_VALUE;
+    private int reachable = Integer.MAX_VALUE;
     private int usable = Integer.MAX_VALUE;
     private Margin reads = Margin.UNLIMITED;
     private Margin writes = Margin.UNLIMITED;
@@ -56,6 +58,7 @@ final class Examination {
         return new VolumeCondition(
                 volume.id(),
                 inSync,
+                reachable,
                 usable,
                 faults,
                 needs.margin().filter(_ -> marginsKnown).map(this::tolerance));
@@ -75,6 +78,7 @@ final class Examination {
         ExtentMembers members = ExtentMembers.of(health.tables(), health.states(), extent);
         Set<ServerId> copies = ExtentMembers.servers(members.kept());
         usable = Math.min(usable, copies.size());
+        reachable = Math.min(reachable, ExtentMembers.servers(members.reachable()).size());
         inSync =
                 Math.min(
                         inSync,
@@ -137,8 +141,11 @@ final class Examination {
                 case YES -> {}
             }
         }
+        // Only a coordinator that is serving keeps the minimum. A takeover drops a hung member.
+        boolean served = LeaseRule.basis(health.tables(), volume.lease()).isEmpty();
         for (LocationRow at : members.absent()) {
-            if (members.kept().size() < policy.minInSync()
+            if (served
+                    && members.kept().size() < policy.minInSync()
                     && health.states().hung().contains(at.device())) {
                 add(VolumeFault.Kind.WAITS_FOR_DEVICE, List.of(at));
             }

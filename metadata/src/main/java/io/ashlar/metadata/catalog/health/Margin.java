@@ -16,16 +16,17 @@ record Margin(int failures, FailureTolerance.Limit limit, Set<ServerId> critical
     static final Margin UNLIMITED =
             new Margin(Integer.MAX_VALUE, FailureTolerance.Limit.MIRRORS, Set.of());
 
-    /** Returns the smaller margin. Of two equal ones with different limits, it returns this one. */
+    /** Returns the smaller margin. Of two equal ones, it keeps the critical servers of both. */
     Margin min(Margin other) {
         if (other.failures != failures) {
             return other.failures < failures ? other : this;
         }
-        if (other.limit != limit || critical.containsAll(other.critical)) {
+        if (critical.containsAll(other.critical)) {
             return this;
         }
         Set<ServerId> both = new HashSet<>(critical);
         both.addAll(other.critical);
-        return new Margin(failures, limit, both);
+        return new Margin(
+                failures, other.limit == limit ? limit : FailureTolerance.Limit.SEVERAL, both);
     }
 }

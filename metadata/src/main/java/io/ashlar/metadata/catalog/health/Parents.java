@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog.health;
 import io.ashlar.metadata.catalog.rules.ExtentMembers;
 import io.ashlar.metadata.catalog.rules.MirrorStates;
 import io.ashlar.metadata.catalog.rules.VolumeNames;
+import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.FailureTolerance;
@@ -86,9 +87,12 @@ final class Parents {
 
     /** Whether an override has taken the extent back to before a snapshot point, or still may. */
     private static boolean mayBeLost(ExtentRow extent, ExtentCut cut) {
+        // The epoch history merges its oldest entries, which then look like a loss.
+        List<EpochStart> starts =
+                extent.lossesRecorded() ? extent.losses().starts() : extent.history();
         return extent.overrides().stream().anyMatch(made -> made.epoch() > cut.epoch())
                 && (extent.overridden()
-                        || extent.history().stream()
+                        || starts.stream()
                                 .anyMatch(start ->
                                         start.epoch() > cut.epoch()
                                                 && start.firstSeq() <= cut.seq()));

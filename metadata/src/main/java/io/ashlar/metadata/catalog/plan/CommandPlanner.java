@@ -102,6 +102,7 @@ public final class CommandPlanner {
             case Command.ReleaseLease c -> LeasePlans.release(tables, c);
             case Command.ChangeMembers c -> MemberPlans.change(c);
             case Command.OverrideInSync c -> OverridePlans.override(tables, leader, c);
+            case Command.ResumeInSync c -> OverridePlans.resume(tables, leader, c.override());
             case Command.OverrideWithZeros c -> OverridePlans.override(tables, leader, c);
             case Command.FormCluster c -> formCluster(tables, c);
             case Command.EnterMaintenance c -> MaintenancePlans.enter(tables, leader, c);

@@ -9,6 +9,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.MirrorStates;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ExtentRow;
@@ -19,6 +20,7 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Validates an operator's override, and turns it into a log event. An override replaces an extent's
@@ -84,6 +86,28 @@ final class OverridePlans {
                                 c.operator(),
                                 c.reason(),
                                 c.atMillis())));
+    }
+
+    static Decision resume(TablesView tables, LeaderView leader, Command.OverrideInSync c) {
+        Optional<ExtentRow> row =
+                tables.extents()
+                        .get(c.extent())
+                        .filter(found -> found.setVersion() == c.setVersion());
+        if (row.isPresent()) {
+            MirrorStates states = new MirrorStates(tables, leader);
+            boolean checked =
+                    row.get().current().stream()
+                            .filter(mirror -> Availability.isOnline(tables, mirror))
+                            .allMatch(mirror ->
+                                    states.isChecked(tables.locations().get(mirror).orElseThrow()));
+            if (!checked || !row.get().current().contains(c.mirror())) {
+                throw new Refusal(
+                        ErrorCode.CONFLICT,
+                        "resuming extent %s could lose flushed writes: a mirror was rolled back, or its server has just restarted"
+                                .formatted(c.extent()));
+            }
+        }
+        return override(tables, leader, c);
     }
 
     private static boolean repeats(Command.OverrideInSync c, OverrideRecord made) {

@@ -21,8 +21,14 @@ import java.util.Optional;
  */
 final class SuspectRecovery {
 
-    /** The most volumes to take over at once. The next ones are listed as these finish. */
+    /**
+     * The most volumes in recovery at once. A takeover drops the suspect mirrors from the in-sync
+     * set, so no further volume is taken over while these wait for their resyncs.
+     */
     private static final int MAX_VOLUMES = 256;
+
+    /** A volume that can be recovered. It is not due if its recovery has started. */
+    private record Recovery(VolumeRow volume, ServerId coordinator, boolean due) {}
 
     private SuspectRecovery() {}
 
@@ -36,19 +42,16 @@ final class SuspectRecovery {
                 .map(ExtentRow::volume)
                 .distinct()
                 .map(id -> tables.volumes().get(id).orElseThrow())
-                .filter(volume -> CoordinatorWork.uncoordinated(tables, volume))
-                .flatMap(volume ->
-                        coordinator(tables, leader, states, volume)
-                                .map(server -> Map.entry(server, volume))
-                                .stream())
+                .flatMap(volume -> plan(tables, leader, states, volume).stream())
                 .limit(MAX_VOLUMES)
-                .forEach(work ->
-                        due.computeIfAbsent(work.getKey(), _ -> new ArrayList<>())
-                                .add(work.getValue()));
+                .filter(Recovery::due)
+                .forEach(next ->
+                        due.computeIfAbsent(next.coordinator, _ -> new ArrayList<>())
+                                .add(next.volume));
         return due;
     }
 
-    private static Optional<ServerId> coordinator(
+    private static Optional<Recovery> plan(
             TablesView tables, LeaderView leader, MirrorStates states, VolumeRow volume) {
         List<ExtentMembers> extents =
                 volume.extents().stream()
@@ -63,6 +66,14 @@ final class SuspectRecovery {
                 ExtentMembers.servers(extents.getFirst().reachable()).stream()
                         .map(server -> tables.servers().get(server).orElseThrow())
                         .toList();
-        return CoordinatorWork.choose(tables, leader, states.availability(), volume, servers);
+        boolean due =
+                CoordinatorWork.uncoordinated(tables, volume)
+                        && extents.stream().anyMatch(members -> !members.suspect().isEmpty())
+                        // The takeover must know of any rollback.
+                        && extents.stream()
+                                .flatMap(members -> members.suspect().stream())
+                                .allMatch(states::isChecked);
+        return CoordinatorWork.choose(tables, leader, states.availability(), volume, servers)
+                .map(server -> new Recovery(volume, server, due));
     }
 }

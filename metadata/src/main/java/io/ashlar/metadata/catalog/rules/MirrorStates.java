@@ -7,6 +7,7 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.table.TablesView;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -61,11 +62,16 @@ public final class MirrorStates {
         if (missing.contains(at.device())) {
             return State.UNREACHABLE;
         }
-        DeviceChecks checks = checked.get(at.device());
-        if (checks == null || !checks.covers(at.mirror())) {
-            return State.UNREPORTED;
+        if (suspects.contains(at.mirror())) {
+            return State.SUSPECT;
         }
-        return suspects.contains(at.mirror()) ? State.SUSPECT : State.TRUSTED;
+        DeviceChecks checks = checked.get(at.device());
+        return checks == null || !checks.covers(at.mirror()) ? State.UNREPORTED : State.TRUSTED;
+    }
+
+    /** Whether a mirror's server has checked its device for a rollback. */
+    public boolean isChecked(LocationRow at) {
+        return checked.containsKey(at.device());
     }
 
     /** Whether a mirror is reachable, and not known to be suspect. */
@@ -84,14 +90,17 @@ public final class MirrorStates {
         return hung;
     }
 
-    /** Returns the extents with a reachable, suspect in-sync mirror, in the order of their ids. */
+    /**
+     * Returns the extents with a reachable suspect mirror, whether it is in sync or not, in the
+     * order of those mirrors' ids. The stream reads the tables lazily.
+     */
     public Stream<ExtentRow> suspectExtents() {
         return suspects.stream()
+                .sorted(Comparator.comparingLong(MirrorId::value))
                 .flatMap(mirror -> tables.locations().get(mirror).stream())
+                .filter(at -> !missing.contains(at.device()))
                 .map(LocationRow::extent)
-                .sorted()
                 .distinct()
-                .map(id -> tables.extents().get(id).orElseThrow())
-                .filter(extent -> !ExtentMembers.of(tables, this, extent).suspect().isEmpty());
+                .map(id -> tables.extents().get(id).orElseThrow());
     }
 }

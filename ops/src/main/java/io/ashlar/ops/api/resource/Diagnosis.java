@@ -11,7 +11,8 @@ import java.util.Optional;
 
 /** What {@code ashlar explain} says about a volume, as the API shows it. */
 record Diagnosis(
-        @JsonPropertyDescription("`stopped`, `at-risk`, `degraded`, `notice` or `healthy`.")
+        @JsonPropertyDescription(
+                        "`stopped`, `unknown`, `at-risk`, `degraded`, `notice` or `healthy`.")
                 String urgency,
         @JsonPropertyDescription("The problems, the most urgent first.") List<Symptom> findings,
         @JsonPropertyDescription("The effect that one more failure would have.") String outlook) {
