@@ -5,6 +5,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.KnownSizes;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
@@ -12,6 +13,7 @@ import io.ashlar.metadata.table.TablesView;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -33,15 +35,23 @@ public final class Reachability {
     private record LastReport(long nonce, ServerReport report) {}
 
     private final Map<ServerId, LastReport> lastReports = new HashMap<>();
-    private final Map<ServerId, SizeLedger> ledgers = new HashMap<>();
+    private final SizeLedger sizes;
 
     /** Creates a tracker without reports. */
-    public Reachability() {}
+    public Reachability() {
+        this(Long.MAX_VALUE);
+    }
+
+    /** Creates a tracker that uses about this much memory at most for the sizes of mirrors. */
+    @Internal
+    public Reachability(long sizeBytes) {
+        sizes = new SizeLedger(sizeBytes);
+    }
 
     /** Discards all reports after an election. */
     public synchronized void restart() {
         lastReports.clear();
-        ledgers.clear();
+        sizes.restart();
     }
 
     /** Records the report that a heartbeat carries. */
@@ -51,32 +61,29 @@ public final class Reachability {
 
     /** Records the sizes that a server reports, and returns the answer for it. */
     @Internal
-    public synchronized Answer heard(Query.ReportSizes report) {
-        if (report.number() == 0) {
-            ledgers.put(report.server(), new SizeLedger(report.nonce()));
-        }
-        SizeLedger ledger = ledgers.get(report.server());
-        return ledger != null && ledger.add(report)
+    public Answer heard(Query.ReportSizes report) {
+        return sizes.add(report)
                 ? new Answer.Done()
                 : new Answer.Rejected(
                         ErrorCode.CONFLICT, "the leader lacks the earlier size reports");
     }
 
-    private ServerReport withSizes(ServerRow server, ServerReport report) {
-        SizeLedger ledger = ledgers.get(server.id());
-        return ledger != null && ledger.isOf(server.nonce())
-                ? report.withLoad(report.load().withSizes(ledger))
-                : report;
-    }
-
-    /** Returns the last report of each live server process, with the sizes that it has reported. */
+    /**
+     * Returns the last report of each live server process, each with the known sizes of all
+     * mirrors.
+     */
     public synchronized Map<ServerId, ServerReport> reports(TablesView tables) {
         Map<ServerId, ServerReport> reports = new HashMap<>();
-        for (ServerRow row : tables.servers().rows()) {
+        List<ServerRow> servers = tables.servers().rows();
+        Optional<KnownSizes> known = sizes.of(servers);
+        for (ServerRow row : servers) {
             Optional.ofNullable(lastReports.get(row.id()))
                     .filter(s -> row.state() == ServerState.ALIVE && s.nonce == row.nonce())
-                    .ifPresent(
-                            s -> reports.put(row.id(), withSizes(row, current(tables, s.report))));
+                    .map(s -> current(tables, s.report))
+                    .map(report ->
+                            known.map(all -> report.withLoad(report.load().withSizes(all)))
+                                    .orElse(report))
+                    .ifPresent(report -> reports.put(row.id(), report));
         }
         return reports;
     }

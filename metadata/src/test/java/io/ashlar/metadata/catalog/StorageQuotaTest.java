@@ -19,6 +19,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MirrorSpace;
+import io.ashlar.metadata.model.PrefixUsage;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ScheduleRow;
@@ -228,5 +229,25 @@ class StorageQuotaTest {
         assertEquals(8, cluster.plan(newToken("a", new Quota(GIB, 1), StorageQuota.NONE)).level());
         assertEquals(
                 10, cluster.plan(newToken("b", Quota.NONE, new StorageQuota(0, 1, 0))).level());
+    }
+
+    @Test
+    void theTotalsIncludeTheSnapshotsOfSeveralPages() {
+        for (int v = 0; v < 3; v++) {
+            VolumeId volume = cluster.make("q-" + v);
+            for (int s = 0; s < 100; s++) {
+                cluster.snapshot(volume, "s" + s);
+            }
+        }
+        report();
+        for (String prefix : List.of("q-", "q-1", "q-2")) {
+            PrefixUsage usage =
+                    ((Answer.SpaceUsage)
+                                    cluster.catalog.ask(new Query.ShowUsage(prefix, "", "", 0)))
+                            .prefixes()
+                            .getFirst();
+            assertEquals(100 * usage.volumes(), usage.snapshots());
+            assertEquals(303 * GIB * usage.volumes(), usage.bytes().orElseThrow().used());
+        }
     }
 }

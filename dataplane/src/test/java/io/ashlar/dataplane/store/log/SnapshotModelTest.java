@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.BlockSet;
+import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Checksum;
 import io.ashlar.common.id.KnownIds;
 import io.ashlar.common.id.MirrorId;
@@ -22,9 +23,12 @@ import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.log.format.Superblock;
 import io.ashlar.dataplane.store.log.state.MirrorState;
+import io.ashlar.dataplane.store.log.state.SpaceCensus;
+import io.ashlar.metadata.model.MirrorSpace;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,6 +36,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -256,9 +261,54 @@ class SnapshotModelTest {
                     what);
             checkChanges(mirror, cut);
         }
+        checkSpace(mirror);
         if (left < 0 && stale.isEmpty()) {
             assertEquals(0, UnneededVersions.on(device));
         }
+    }
+
+    /** Checks the counted data of each snapshot, and of all of them with the current content. */
+    private void checkSpace(MirrorId mirror) {
+        MirrorSpace space = MirrorSpace.unknown(mirror);
+        while (!space.counted()) {
+            space =
+                    SpaceCensus.step(device.device()).stream()
+                            .filter(each -> each.mirror().equals(mirror))
+                            .findFirst()
+                            .orElse(MirrorSpace.empty(mirror));
+        }
+        BitSet positions = new BitSet();
+        List<int[]> contents = new ArrayList<>();
+        for (Map.Entry<Long, int[]> snapshot : snapshots.entrySet()) {
+            int position = space.snapshots().indexOf(new SnapshotId(snapshot.getKey()));
+            BitSet one = new BitSet();
+            one.set(position);
+            assertEquals(dataBytes(List.of(snapshot.getValue())), bytes(space, one));
+            positions.set(position);
+            contents.add(snapshot.getValue());
+        }
+        positions.set(space.snapshots().size());
+        contents.add(now);
+        assertEquals(dataBytes(contents), bytes(space, positions));
+    }
+
+    private static long bytes(MirrorSpace space, BitSet positions) {
+        return space.spans().stream()
+                .filter(span -> !positions.get(span.first(), span.last() + 1).isEmpty())
+                .mapToLong(MirrorSpace.Span::bytes)
+                .sum();
+    }
+
+    private static long dataBytes(List<int[]> contents) {
+        return Blocks.SIZE
+                * IntStream.range(0, BLOCKS)
+                        .mapToLong(block ->
+                                contents.stream()
+                                        .mapToInt(checksums -> checksums[block])
+                                        .filter(checksum -> checksum != Checksum.ZERO_BLOCK)
+                                        .distinct()
+                                        .count())
+                        .sum();
     }
 
     /** Checks the changed blocks since an earlier snapshot, which has usually been deleted. */

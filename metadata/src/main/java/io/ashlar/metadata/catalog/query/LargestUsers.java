@@ -4,6 +4,7 @@ import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.rules.Dependents;
+import io.ashlar.metadata.catalog.rules.ExtentSizes;
 import io.ashlar.metadata.catalog.rules.JobRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.ProjectedDeletion;
@@ -115,22 +116,16 @@ public final class LargestUsers {
     private static Map<VolumeId, Long> bytesByVolume(
             TablesView tables, LeaderView leader, DeviceId device) {
         Map<VolumeId, Long> bytes = new TreeMap<>();
-        tables.devices()
-                .get(device)
-                .map(row -> leader.reports().get(row.server()))
-                .flatMap(report -> report.load().sizes())
-                .ifPresent(sizes ->
-                        tables.placed()
-                                .scan(
-                                        DeviceMirror.first(device),
-                                        DeviceMirror.last(device),
-                                        (key, at) ->
-                                                sizes.find(key.mirror())
-                                                        .ifPresent(space ->
-                                                                bytes.merge(
-                                                                        at.volume(),
-                                                                        space.bytes(),
-                                                                        Long::sum))));
+        ExtentSizes sizes = new ExtentSizes(tables, leader.reports());
+        tables.placed()
+                .scan(
+                        DeviceMirror.first(device),
+                        DeviceMirror.last(device),
+                        (key, at) ->
+                                sizes.find(key.mirror())
+                                        .ifPresent(space ->
+                                                bytes.merge(
+                                                        at.volume(), space.bytes(), Long::sum)));
         return bytes;
     }
 

@@ -1,6 +1,7 @@
 package io.ashlar.metadata.catalog.query;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.LeaderView;
@@ -15,7 +16,7 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeUsage;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -101,35 +102,38 @@ public final class UsageLists {
                                 tables,
                                 leader.reports(),
                                 devices.stream().map(DeviceRow::id).toList());
-        List<VolumeSpace> volumes = accounts.volumes(q.prefix());
-        if (volumes.isEmpty() && !q.prefix().isEmpty() && !isUsed(tables, q.prefix())) {
+        UsageTotals totals = new UsageTotals(tables, q.prefix());
+        // The page keeps one more volume, which shows that another page follows.
+        TreeSet<Rank> page = new TreeSet<>();
+        accounts.forEach(
+                q.prefix(),
+                volume -> {
+                    totals.add(volume);
+                    Rank rank = Rank.of(volume);
+                    if (rank.compareTo(after) > 0
+                            && page.add(rank)
+                            && page.size() > q.limit() + 1) {
+                        page.pollLast();
+                    }
+                });
+        if (totals.isEmpty() && !q.prefix().isEmpty() && !isUsed(tables, q.prefix())) {
             throw new Refusal(
                     ErrorCode.NOT_FOUND,
                     "no volume's name begins with '%s', and no token has this prefix"
                             .formatted(q.prefix()));
         }
-        // The page keeps one more volume, which shows that another page follows.
-        TreeMap<Rank, VolumeSpace> page = new TreeMap<>();
-        for (VolumeSpace volume : volumes) {
-            Rank rank = Rank.of(volume);
-            if (rank.compareTo(after) > 0) {
-                page.put(rank, volume);
-                if (page.size() > q.limit() + 1) {
-                    page.pollLastEntry();
-                }
-            }
-        }
         boolean more = page.size() > q.limit();
         if (more) {
-            page.pollLastEntry();
+            page.pollLast();
         }
         return new Answer.SpaceUsage(
                 UsageTotals.byClass(tables, leader, devices),
-                UsageTotals.byPrefix(tables, leader, q.prefix(), volumes),
-                page.values().stream()
+                totals.byPrefix(leader.clockMillis()),
+                page.stream()
+                        .map(rank -> accounts.volume(new VolumeId(rank.id)))
                         .map(volume -> usage(tables, accounts, volume, List.of()))
                         .toList(),
-                more && !page.isEmpty() ? page.lastKey().cursor() : "");
+                more && !page.isEmpty() ? page.last().cursor() : "");
     }
 
     private static boolean isUsed(TablesView tables, String prefix) {
@@ -144,7 +148,9 @@ public final class UsageLists {
             return all;
         }
         List<DeviceRow> found =
-                all.stream().filter(row -> UsageTotals.classOf(row).equals(wanted)).toList();
+                all.stream()
+                        .filter(row -> UsageTotals.classOf(row).equalsIgnoreCase(wanted))
+                        .toList();
         if (found.isEmpty()) {
             List<String> classes =
                     all.stream()
@@ -206,17 +212,8 @@ public final class UsageLists {
                         .toList());
     }
 
-    /**
-     * A clone that was flattened or deleted still depends on its parent through its older
-     * snapshots.
-     */
     private static String parent(TablesView tables, VolumeSpace volume) {
-        return volume.row()
-                .origin()
-                .or(() ->
-                        volume.snapshots().stream()
-                                .flatMap(row -> row.origin().stream())
-                                .findFirst())
+        return volume.parent()
                 .map(origin ->
                         VolumeNames.of(tables, tables.volumes().get(origin.volume()).orElseThrow())
                                 + "@"

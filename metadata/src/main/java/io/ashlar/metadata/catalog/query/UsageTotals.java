@@ -24,7 +24,37 @@ import java.util.stream.Stream;
 /** Adds up the space by device class and by prefix. */
 final class UsageTotals {
 
-    private UsageTotals() {}
+    private final List<TokenRow> tokens;
+    private final Map<String, SpaceTotal> prefixes = new HashMap<>();
+    private final int[] lengths;
+    private boolean empty = true;
+
+    /** Starts the totals of a prefix, and of the longer prefixes that tokens have. */
+    UsageTotals(TablesView tables, String selected) {
+        tokens = tables.tokens().rows();
+        prefixes.put(selected, new SpaceTotal());
+        tokens.stream()
+                .map(TokenRow::prefix)
+                .filter(prefix -> prefix.startsWith(selected))
+                .forEach(prefix -> prefixes.put(prefix, new SpaceTotal()));
+        lengths = prefixes.keySet().stream().mapToInt(String::length).distinct().toArray();
+    }
+
+    void add(VolumeSpace volume) {
+        empty = false;
+        String name = volume.row().name();
+        for (int length : lengths) {
+            SpaceTotal total =
+                    length <= name.length() ? prefixes.get(name.substring(0, length)) : null;
+            if (total != null) {
+                total.add(volume);
+            }
+        }
+    }
+
+    boolean isEmpty() {
+        return empty;
+    }
 
     static String classOf(DeviceRow device) {
         return device.deviceClass().map(DeviceClass::name).orElse("");
@@ -67,35 +97,16 @@ final class UsageTotals {
         return totals;
     }
 
-    /** Returns the totals of a prefix, and then of the longer prefixes that tokens have. */
-    static List<PrefixUsage> byPrefix(
-            TablesView tables, LeaderView leader, String selected, List<VolumeSpace> volumes) {
-        List<TokenRow> tokens = tables.tokens().rows();
-        Map<String, SpaceTotal> totals = new HashMap<>();
-        totals.put(selected, new SpaceTotal());
-        tokens.stream()
-                .map(TokenRow::prefix)
-                .filter(prefix -> prefix.startsWith(selected))
-                .forEach(prefix -> totals.put(prefix, new SpaceTotal()));
-        int[] lengths = totals.keySet().stream().mapToInt(String::length).distinct().toArray();
-        for (VolumeSpace volume : volumes) {
-            String name = volume.row().name();
-            for (int length : lengths) {
-                SpaceTotal total =
-                        length <= name.length() ? totals.get(name.substring(0, length)) : null;
-                if (total != null) {
-                    total.add(volume);
-                }
-            }
-        }
-        return totals.entrySet().stream()
+    /** Returns the totals of the added volumes, sorted by prefix. */
+    List<PrefixUsage> byPrefix(long nowMillis) {
+        return prefixes.entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
                 .map(entry ->
                         entry.getValue()
                                 .usage(
                                         entry.getKey(),
                                         StorageQuotaRule.storedLimit(
-                                                tokens, entry.getKey(), leader.clockMillis())))
+                                                tokens, entry.getKey(), nowMillis)))
                 .toList();
     }
 }

@@ -5,6 +5,7 @@ import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.DeviceMirror;
+import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.ServerReport;
@@ -16,7 +17,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
 
 /**
  * Finds the space of volumes. Lists, metrics and quotas all get their figures here. An extent
@@ -25,8 +27,8 @@ import java.util.function.Function;
  */
 public final class SpaceAccounts {
 
-    /** If more than this fraction of the volumes is selected, a scan is cheaper than lookups. */
-    private static final int SCAN_DIVISOR = 4;
+    /** The maximum number of volumes that are kept after {@link #volume} has read them. */
+    private static final int MAX_LOADED = 8;
 
     private final TablesView tables;
     private final ExtentSizes sizes;
@@ -63,63 +65,48 @@ public final class SpaceAccounts {
 
     /** Returns the space of a volume, which must exist. */
     public VolumeSpace volume(VolumeId id) {
+        if (loaded.size() >= MAX_LOADED && !loaded.containsKey(id)) {
+            loaded.clear();
+        }
         return loaded.computeIfAbsent(
                 id,
-                _ ->
-                        space(
-                                tables.volumes().get(id).orElseThrow(),
-                                Views.snapshots(tables, id),
-                                this::lookUp));
+                _ -> {
+                    VolumeRow row = tables.volumes().get(id).orElseThrow();
+                    return space(
+                            row,
+                            Views.snapshots(tables, id),
+                            index -> tables.extents().get(row.extents().get(index)).orElseThrow());
+                });
     }
 
     /**
-     * Returns the volumes with a counted mirror whose name, or last name, begins with a prefix. It
+     * Visits the volumes with a counted mirror whose name, or last name, begins with a prefix. It
      * reads every volume's row.
      */
-    public List<VolumeSpace> volumes(String prefix) {
-        List<VolumeRow> rows = new ArrayList<>();
+    public void forEach(String prefix, Consumer<VolumeSpace> visitor) {
+        ReadAhead rows = new ReadAhead(tables);
         tables.volumes()
-                .scan((_, row) -> {
+                .scan((id, row) -> {
                     if (row.name().startsWith(prefix)
-                            && copies.map(on -> row.extents().stream().anyMatch(on::containsKey))
-                                    .orElse(true)) {
-                        rows.add(row);
+                            && (copies.isEmpty()
+                                    || row.extents().stream()
+                                            .anyMatch(copies.get()::containsKey))) {
+                        visitor.accept(
+                                space(row, rows.snapshots(id), index -> rows.extent(row, index)));
                     }
                 });
-        Map<VolumeId, List<SnapshotRow>> snapshots = new HashMap<>();
-        tables.snapshots()
-                .scan((_, row) ->
-                        snapshots.computeIfAbsent(row.volume(), _ -> new ArrayList<>()).add(row));
-        Function<ExtentId, Optional<MirrorSpace>> extents =
-                rows.size() > tables.tally().volumes() / SCAN_DIVISOR
-                        ? scanExtents()
-                        : this::lookUp;
-        return rows.stream()
-                .map(row -> space(row, snapshots.getOrDefault(row.id(), List.of()), extents))
-                .toList();
-    }
-
-    private Optional<MirrorSpace> lookUp(ExtentId extent) {
-        return sizes.of(tables.extents().get(extent).orElseThrow());
-    }
-
-    private Function<ExtentId, Optional<MirrorSpace>> scanExtents() {
-        Map<ExtentId, MirrorSpace> all = new HashMap<>();
-        tables.extents().scan((id, row) -> sizes.of(row).ifPresent(space -> all.put(id, space)));
-        return id -> Optional.ofNullable(all.get(id));
     }
 
     private VolumeSpace space(
-            VolumeRow row,
-            List<SnapshotRow> snapshots,
-            Function<ExtentId, Optional<MirrorSpace>> extents) {
+            VolumeRow row, List<SnapshotRow> snapshots, IntFunction<ExtentRow> extents) {
         List<VolumeSpace.Part> parts = new ArrayList<>(row.extents().size());
         boolean known = true;
         for (int index = 0; index < row.extents().size(); index++) {
             ExtentId id = row.extents().get(index);
             int count =
                     copies.isPresent() ? copies.get().getOrDefault(id, 0) : row.policy().mirrors();
-            Optional<MirrorSpace> space = count == 0 ? Optional.empty() : extents.apply(id);
+            Optional<MirrorSpace> space =
+                    count == 0 ? Optional.empty() : sizes.of(extents.apply(index));
             if (space.isPresent()) {
                 parts.add(new VolumeSpace.Part(index, count, space.get()));
             }

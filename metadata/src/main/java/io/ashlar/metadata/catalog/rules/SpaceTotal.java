@@ -14,6 +14,8 @@ public final class SpaceTotal {
     private long used;
     private long reserved;
     private long snapshotData;
+    private long unreportedData;
+    private long unreportedStored;
 
     /** Adds a volume. */
     public void add(VolumeSpace volume) {
@@ -25,6 +27,9 @@ public final class SpaceTotal {
         used += volume.used();
         reserved += volume.provisioned() + data * volume.row().policy().mirrors();
         snapshotData += data;
+        long unreported = volume.unreportedData();
+        unreportedData += unreported;
+        unreportedStored += unreported * volume.row().policy().mirrors();
     }
 
     /** Returns the totals as those of a prefix. */
@@ -44,5 +49,10 @@ public final class SpaceTotal {
     /** Returns what counts against a quota, as far as it is known. */
     StorageQuota charged() {
         return new StorageQuota(reserved, snapshots, snapshotData);
+    }
+
+    /** Returns by how much {@link #charged} may be too low. */
+    StorageQuota unreported() {
+        return new StorageQuota(unreportedStored, 0, unreportedData);
     }
 }

@@ -6,6 +6,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ScheduleRow;
@@ -16,15 +17,14 @@ import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayDeque;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -160,7 +160,7 @@ public final class StorageQuotaRule {
         }
         if (token.storage().isPresent()) {
             SpaceTotal total = new SpaceTotal();
-            new StorageQuotaRule(tables, leader.reports(), token).volumes().forEach(total::add);
+            new StorageQuotaRule(tables, leader.reports(), token).forEachVolume(total::add);
             StorageQuota used = total.charged();
             checkNew(
                     token,
@@ -240,27 +240,29 @@ public final class StorageQuotaRule {
     }
 
     /**
-     * Returns the volumes under the prefix, and the deleted ones that they keep, which have no
-     * name.
+     * Visits the volumes under the prefix, and the deleted ones that they keep, which have no name.
      */
-    private Collection<VolumeSpace> volumes() {
-        Map<VolumeId, VolumeSpace> found = new HashMap<>();
+    private void forEachVolume(Consumer<VolumeSpace> visitor) {
+        Set<VolumeId> parents = new HashSet<>();
         Deque<VolumeId> open = new ArrayDeque<>();
+        Consumer<VolumeSpace> addParent =
+                volume ->
+                        volume.parent()
+                                .map(Origin::volume)
+                                .filter(parents::add)
+                                .ifPresent(open::add);
         tables.names()
                 .scan(
                         token.prefix(),
                         token.prefix() + Character.MAX_VALUE,
-                        (_, id) -> open.add(id));
+                        (_, id) -> visitor.andThen(addParent).accept(accounts.volume(id)));
         while (!open.isEmpty()) {
             VolumeSpace volume = accounts.volume(open.remove());
-            if (found.put(volume.row().id(), volume) == null) {
-                volume.row().origin().ifPresent(origin -> open.add(origin.volume()));
-                volume.snapshots()
-                        .forEach(
-                                row -> row.origin().ifPresent(origin -> open.add(origin.volume())));
+            addParent.accept(volume);
+            if (token.covers(volume.row().name()) && !Views.hasName(tables, volume.row())) {
+                visitor.accept(volume);
             }
         }
-        return found.values().stream().filter(volume -> token.covers(volume.row().name())).toList();
     }
 
     private Optional<Answer.Rejected> withMirrors(VolumeSpace volume, int more) {
@@ -275,22 +277,25 @@ public final class StorageQuotaRule {
                 ? Optional.empty()
                 : compare(
                         new StorageQuota(limit, 0, 0),
-                        volumes(),
                         new StorageQuota(bytes, 0, 0),
                         new StorageQuota(unreported, 0, 0));
     }
 
     private Optional<Answer.Rejected> withSnapshots(
             List<SnapshotRow> planned, Set<SnapshotKey> replaced) {
-        Collection<VolumeSpace> volumes = volumes();
+
         Map<VolumeId, Long> counts =
                 planned.stream()
                         .collect(Collectors.groupingBy(SnapshotRow::volume, Collectors.counting()));
         StorageQuota more = StorageQuota.NONE;
         StorageQuota unreported = StorageQuota.NONE;
-        for (VolumeSpace volume : volumes) {
-            long count = counts.getOrDefault(volume.row().id(), 0L);
-            if (count > 0) {
+        for (Map.Entry<VolumeId, Long> entry : counts.entrySet()) {
+            if (tables.volumes()
+                    .get(entry.getKey())
+                    .filter(row -> token.covers(row.name()))
+                    .isPresent()) {
+                VolumeSpace volume = accounts.volume(entry.getKey());
+                long count = entry.getValue();
                 Predicate<SnapshotRow> stays = row -> !replaced.contains(row.key());
                 long data = volume.data(true, stays) - volume.data(false, _ -> true);
                 more =
@@ -307,7 +312,7 @@ public final class StorageQuotaRule {
                                 charge(volume, 0, volume.known() ? 0 : volume.row().sizeBytes()));
             }
         }
-        return compare(token.limits(), volumes, more, unreported);
+        return compare(token.limits(), more, unreported);
     }
 
     private static StorageQuota charge(VolumeSpace volume, long snapshots, long data) {
@@ -319,16 +324,9 @@ public final class StorageQuotaRule {
      * {@code unreported}.
      */
     private Optional<Answer.Rejected> compare(
-            StorageQuota limit,
-            Collection<VolumeSpace> volumes,
-            StorageQuota more,
-            StorageQuota unreported) {
+            StorageQuota limit, StorageQuota more, StorageQuota unreported) {
         SpaceTotal total = new SpaceTotal();
-        StorageQuota margin = unreported;
-        for (VolumeSpace volume : volumes) {
-            total.add(volume);
-            margin = margin.plus(charge(volume, 0, volume.unreportedData()));
-        }
+        forEachVolume(total::add);
         StorageQuota used = total.charged();
         StorageQuota after = used.plus(more);
         if (exceeds(after.snapshots(), limit.snapshots())) {
@@ -352,7 +350,7 @@ public final class StorageQuotaRule {
                                     new ByteSize(used.snapshotBytes()),
                                     new ByteSize(Math.max(0, more.snapshotBytes()))));
         }
-        StorageQuota highest = after.plus(margin);
+        StorageQuota highest = after.plus(unreported).plus(total.unreported());
         return exceeds(highest.storedBytes(), limit.storedBytes())
                         || exceeds(highest.snapshotBytes(), limit.snapshotBytes())
                 ? Optional.of(

@@ -2,10 +2,12 @@ package io.ashlar.metadata.catalog.rules;
 
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.metadata.model.MirrorSpace;
+import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -41,6 +43,15 @@ public final class VolumeSpace {
     /** Returns all snapshots, including deleted ones that clones keep. */
     public List<SnapshotRow> snapshots() {
         return snapshots;
+    }
+
+    /**
+     * Returns the parent snapshot. A clone that was flattened or deleted still has it through its
+     * older snapshots.
+     */
+    public Optional<Origin> parent() {
+        return row.origin()
+                .or(() -> snapshots.stream().flatMap(each -> each.origin().stream()).findFirst());
     }
 
     /** Whether the space of every extent is known. */
