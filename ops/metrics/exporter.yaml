@@ -63,6 +63,12 @@ rules:
   labels: {kind: "$1"}
   type: GAUGE
   cache: true
+- pattern: '^ashlar<type=space, name="(.+)"><>(\w+): '
+  attrNameSnakeCase: true
+  name: ashlar_space_$2
+  labels: {volume: "$1"}
+  type: GAUGE
+  cache: true
 - pattern: '^ashlar<type=backup, name="(.+)"><>(\w+): '
   attrNameSnakeCase: true
   name: ashlar_backup_$2

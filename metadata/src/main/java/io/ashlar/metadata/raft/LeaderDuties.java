@@ -91,6 +91,9 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     /** The same failure is logged at most once in this time. */
     private static final long REPEAT_ERROR_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /** The sizes of mirrors may take this fraction of the heap. */
+    private static final int SIZES_HEAP_DIVISOR = 4;
+
     private final PeerConfig config;
     private final Halt halt;
     private final Sessions sessions;
@@ -104,7 +107,8 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private final Schedules schedules = new Schedules();
     private final JobScheduler jobs =
             new JobScheduler(() -> ThreadLocalRandom.current().nextDouble());
-    private final Reachability reachability = new Reachability();
+    private final Reachability reachability =
+            new Reachability(Runtime.getRuntime().maxMemory() / SIZES_HEAP_DIVISOR);
     private final SlowDevices slowDevices;
     private final ProblemLogger problemLogger = new ProblemLogger();
     private final ReadLease lease = new ReadLease();

@@ -13,6 +13,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -34,15 +36,8 @@ public record FreeCapacity(long availableBytes, long largestBytes) {
 
     /** Computes it from a detailed list of servers. */
     public static FreeCapacity of(Answer.Servers servers, VolumePolicy policy) {
-        Map<ServerId, String> domains = new HashMap<>();
-        servers.servers().stream()
-                .filter(ServerRow::inService)
-                .forEach(row ->
-                        domains.put(row.id(), policy.strictZones() ? row.zone() : row.id().name()));
-        Map<DeviceId, ServerReport.DeviceSpace> spaces = new HashMap<>();
-        servers.reports().values().stream()
-                .flatMap(report -> report.devices().stream())
-                .forEach(space -> spaces.put(space.device(), space));
+        Map<ServerId, String> domains = domains(servers, policy);
+        Map<DeviceId, ServerReport.DeviceSpace> spaces = spaces(servers);
         Map<String, Long> unallocated = new HashMap<>();
         Map<String, Long> wholeExtents = new HashMap<>();
         Map<String, Long> largestExtent = new HashMap<>();
@@ -76,6 +71,43 @@ public record FreeCapacity(long availableBytes, long largestBytes) {
         return new FreeCapacity(
                 mirrored(unallocated.values(), mirrors),
                 Math.min(MAX_VOLUME_BYTES, largest / MIB * MIB));
+    }
+
+    /**
+     * Returns the data that volumes with this policy can still write, whatever is provisioned;
+     * empty if no device has reported its space.
+     */
+    public static Optional<Long> writableBytes(Answer.Servers servers, VolumePolicy policy) {
+        Map<ServerId, String> domains = domains(servers, policy);
+        Map<DeviceId, ServerReport.DeviceSpace> spaces = spaces(servers);
+        Map<String, Long> free = new HashMap<>();
+        for (DeviceRow device : servers.devices()) {
+            String domain = domains.get(device.server());
+            ServerReport.DeviceSpace space = spaces.get(device.id());
+            if (domain != null && space != null && accepts(device, policy)) {
+                free.merge(domain, space.freeBytes(), Long::sum);
+            }
+        }
+        return spaces.isEmpty()
+                ? Optional.empty()
+                : Optional.of(mirrored(free.values(), policy.mirrors()));
+    }
+
+    private static Map<ServerId, String> domains(Answer.Servers servers, VolumePolicy policy) {
+        return servers.servers().stream()
+                .filter(ServerRow::inService)
+                .collect(
+                        Collectors.toMap(
+                                ServerRow::id,
+                                row -> policy.strictZones() ? row.zone() : row.id().name()));
+    }
+
+    private static Map<DeviceId, ServerReport.DeviceSpace> spaces(Answer.Servers servers) {
+        Map<DeviceId, ServerReport.DeviceSpace> spaces = new HashMap<>();
+        servers.reports().values().stream()
+                .flatMap(report -> report.devices().stream())
+                .forEach(space -> spaces.put(space.device(), space));
+        return spaces;
     }
 
     private static boolean accepts(DeviceRow device, VolumePolicy policy) {

@@ -2,23 +2,32 @@ package io.ashlar.ops.action;
 
 import io.ashlar.common.api.Internal;
 import io.ashlar.common.crypt.Sha256;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
+import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.TokenRow;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.function.Consumer;
 
 /** Creates, lists and revokes API tokens. The metadata group sees only the hash of a secret. */
 @Internal
 public final class Tokens {
     private static final String SECRET_PREFIX = "ashlar_";
     private static final int SECRET_BYTES = 32;
+
+    /**
+     * By default, snapshots may hold all data of full volumes, and as much again in older versions.
+     */
+    private static final int SNAPSHOT_FACTOR = 2;
 
     /** A new token with its secret, which cannot be read again. */
     public record Created(TokenRow token, String secret) {
@@ -29,6 +38,9 @@ public final class Tokens {
             return "token " + token.name();
         }
     }
+
+    /** See {@link Command.CreateToken}. */
+    public record Request(String name, Role role, String prefix, Quota quota, Duration lifetime) {}
 
     private final MetadataClient metadata;
 
@@ -41,12 +53,50 @@ public final class Tokens {
         return Sha256.hex(secret.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Creates a token with a random secret. See {@link Command.CreateToken}. */
-    public Created create(String name, Role role, String prefix, Quota quota, Duration lifetime) {
+    /**
+     * Creates a token, and limits the data in its snapshots if only the size of its volumes is
+     * limited. It omits that default, with a warning, while a metadata peer is too old for it.
+     */
+    public Created createWithDefault(
+            Request request, StorageQuota storage, Consumer<String> warnings) {
+        if (request.role != Role.VOLUMES
+                || request.quota.bytes() == 0
+                || storage.storedBytes() > 0) {
+            return create(request, storage);
+        }
+        long snapshotBytes =
+                SNAPSHOT_FACTOR * Math.min(request.quota.bytes(), Long.MAX_VALUE / SNAPSHOT_FACTOR);
+        try {
+            return create(request, new StorageQuota(0, storage.snapshots(), snapshotBytes));
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.WRONG_VERSION) {
+                throw e;
+            }
+            Created created = create(request, storage);
+            warnings.accept(
+                    "the snapshots of token '%s' are not limited, because a metadata peer runs an earlier version: replace the token after the upgrade"
+                            .formatted(request.name));
+            return created;
+        }
+    }
+
+    /** Creates a token with a random secret. */
+    public Created create(Request request, StorageQuota storage) {
         byte[] random = new byte[SECRET_BYTES];
         new SecureRandom().nextBytes(random);
         String secret = SECRET_PREFIX + HexFormat.of().formatHex(random);
-        Command create = new Command.CreateToken(name, hash(secret), role, prefix, quota, lifetime);
+        Command.CreateToken plain =
+                new Command.CreateToken(
+                        request.name,
+                        hash(secret),
+                        request.role,
+                        request.prefix,
+                        request.quota,
+                        request.lifetime);
+        Command create =
+                storage.equals(StorageQuota.NONE)
+                        ? plain
+                        : new Command.CreateLimitedToken(plain, storage);
         return new Created(
                 Answers.expect(metadata.submit(create), Answer.Tokens.class).tokens().getFirst(),
                 secret);

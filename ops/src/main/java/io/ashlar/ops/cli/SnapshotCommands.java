@@ -22,6 +22,7 @@ import io.ashlar.ops.action.SnapshotDeletion;
 import io.ashlar.ops.action.SnapshotDiff;
 import io.ashlar.ops.action.SnapshotRevert;
 import io.ashlar.ops.action.SnapshotSchedules;
+import io.ashlar.ops.action.SpaceQueries;
 import io.ashlar.ops.action.VolumeCreation;
 import io.ashlar.ops.action.VolumeExports;
 import io.ashlar.ops.backup.SnapshotSource;
@@ -31,6 +32,7 @@ import io.ashlar.ops.cli.session.Warnings;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.MarkReport;
 import io.ashlar.ops.report.Report;
+import io.ashlar.ops.report.SizedSnapshotsReport;
 import io.ashlar.ops.report.SnapshotsReport;
 import io.ashlar.ops.report.VolumeReport;
 import java.io.PrintWriter;
@@ -105,11 +107,11 @@ final class SnapshotCommands {
                                 : report(metadata, volume)));
     }
 
-    private static SnapshotsReport report(MetadataClient metadata, Optional<String> volume) {
+    private static Report report(MetadataClient metadata, Optional<String> volume) {
         if (volume.isPresent()) {
             Answer shown = metadata.ask(new ShowVolume(volume.get(), /* retained= */ true));
-            return SnapshotsReport.of(
-                    Answers.expect(shown, Answer.Volume.class).view(), Instant.now());
+            VolumeView view = Answers.expect(shown, Answer.Volume.class).view();
+            return sized(metadata, SnapshotsReport.of(view, Instant.now()), view.snapshots());
         }
         List<SnapshotRow> all =
                 new SnapshotPages(query ->
@@ -117,7 +119,15 @@ final class SnapshotCommands {
                         .all();
         Map<VolumeId, String> names =
                 Answers.volumePages(metadata).withRetained().all(false).names();
-        return SnapshotsReport.of(names, all, Instant.now());
+        return sized(metadata, SnapshotsReport.of(names, all, Instant.now()), all);
+    }
+
+    private static Report sized(
+            MetadataClient metadata, SnapshotsReport list, List<SnapshotRow> rows) {
+        return SizedSnapshotsReport.of(
+                list,
+                SpaceQueries.volumes(
+                        metadata, rows.stream().map(SnapshotRow::volume).distinct().toList()));
     }
 
     @Command(

@@ -66,6 +66,7 @@ final class Subcommands {
         all.put("resume", () -> new ResumeCommand(session, err, Confirmation.onTerminal()));
         all.put("events", () -> new EventsCommand(session));
         all.put("top", () -> new TopCommand(session));
+        all.put("df", () -> new DfCommand(session));
         all.put("console", () -> new ConsoleCommand(session));
         all.put("api", () -> new ApiCommand(session));
         all.put("csi", () -> new CsiCommand(session));
@@ -73,7 +74,7 @@ final class Subcommands {
         all.put("mirror", () -> new MirrorCommands(session));
         all.put("balance", () -> new BalanceCommand(session));
         all.put("settings", () -> new SettingsCommand(session));
-        all.put("token", () -> new TokenCommands(session));
+        all.put("token", () -> new TokenCommands(session, err));
         all.put("metadata", () -> daemon(new MetadataCommand(session), arguments));
         all.put("runner", () -> new RunnerCommand(session));
         all.put("dev", () -> new DevCommand(session, devClusters, out));

@@ -4,12 +4,16 @@ import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.Period;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
+import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.ops.action.Tokens;
 import io.ashlar.ops.cli.session.OutputFormat;
 import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.cli.session.Warnings;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.TokensReport;
+import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -19,9 +23,11 @@ import picocli.CommandLine.Parameters;
 final class TokenCommands {
 
     private final Session session;
+    private final Warnings warnings;
 
-    TokenCommands(Session session) {
+    TokenCommands(Session session, PrintWriter err) {
         this.session = session;
+        this.warnings = new Warnings(session, err);
     }
 
     @Command(
@@ -61,6 +67,26 @@ final class TokenCommands {
                                     "Limits the number of volumes under the prefix (default: no limit).")
                     long volumes,
             @Option(
+                            names = "--quota-stored",
+                            defaultValue = "0",
+                            paramLabel = "SIZE",
+                            description =
+                                    "Limits what those volumes can store, including mirrors and snapshots (default: no limit).")
+                    ByteSize stored,
+            @Option(
+                            names = "--quota-snapshots",
+                            defaultValue = "0",
+                            paramLabel = "N",
+                            description =
+                                    "Limits the number of their snapshots (default: no limit).")
+                    long snapshots,
+            @Option(
+                            names = "--quota-snapshot-bytes",
+                            paramLabel = "SIZE",
+                            description =
+                                    "Limits the data in their snapshots, counted for one mirror; 0 means no limit (default: twice --quota-bytes, unless --quota-stored is given).")
+                    Optional<ByteSize> snapshotBytes,
+            @Option(
                             names = "--expires",
                             defaultValue = "90d",
                             paramLabel = "PERIOD",
@@ -70,15 +96,19 @@ final class TokenCommands {
             @Option(names = "--json", description = "The same as '-o json'.") boolean json) {
         format(json);
         Quota quota = new Quota(bytes.bytes(), volumes);
+        StorageQuota storage =
+                new StorageQuota(
+                        stored.bytes(), snapshots, snapshotBytes.map(ByteSize::bytes).orElse(0L));
+        Tokens.Request request =
+                new Tokens.Request(
+                        name, role, prefix, quota, Duration.ofSeconds(lifetime.seconds()));
         Tokens.Created created =
                 session.withClient(metadata ->
-                        new Tokens(metadata)
-                                .create(
-                                        name,
-                                        role,
-                                        prefix,
-                                        quota,
-                                        Duration.ofSeconds(lifetime.seconds())));
+                        snapshotBytes.isPresent()
+                                ? new Tokens(metadata).create(request, storage)
+                                : new Tokens(metadata)
+                                        .createWithDefault(request, storage, warnings));
+        warnings.succeeded();
         session.print(TokensReport.Created.of(created.token(), created.secret()));
     }
 

@@ -25,6 +25,7 @@ import io.ashlar.ops.action.DeletedSnapshots;
 import io.ashlar.ops.action.KeyRewrap;
 import io.ashlar.ops.action.MetadataRequests;
 import io.ashlar.ops.action.PolicyChange;
+import io.ashlar.ops.action.SpaceQueries;
 import io.ashlar.ops.action.VolumeCreation;
 import io.ashlar.ops.action.VolumeDeletion;
 import io.ashlar.ops.action.VolumeFlatten;
@@ -247,10 +248,13 @@ final class VolumeCommands {
                                     .withBackups(metadata)
                                     .withEnforcement(metadata)
                                     .withHosts(view, metadata);
-                    return view.volume()
-                            .origin()
-                            .map(origin -> report.ofClone(name(metadata, origin)))
-                            .orElse(report);
+                    return SpaceQueries.appendTo(
+                            view.volume()
+                                    .origin()
+                                    .map(origin -> report.ofClone(name(metadata, origin)))
+                                    .orElse(report),
+                            metadata,
+                            view.volume().id());
                 }));
     }
 

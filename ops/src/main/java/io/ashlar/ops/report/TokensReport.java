@@ -4,12 +4,15 @@ import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.TokenRow;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The API tokens, sorted by name. It has neither secrets nor their hashes. */
 @Internal
@@ -21,6 +24,7 @@ public record TokensReport(List<Token> tokens) implements Report {
      * @param prefix the prefix of the volumes that it may use; empty for all
      * @param quota its limits, where 0 means none
      * @param used what the volumes under its prefix use; empty if it has neither prefix nor quota
+     * @param storageQuota its limits on what those volumes store, where 0 means none
      */
     @Internal
     public record Token(
@@ -32,7 +36,8 @@ public record TokensReport(List<Token> tokens) implements Report {
             Optional<Quota> used,
             String createdAt,
             String expiresAt,
-            boolean expired) {}
+            boolean expired,
+            StorageQuota storageQuota) {}
 
     /**
      * A new token with its secret. The text is the secret alone, so that a script can capture it.
@@ -72,7 +77,8 @@ public record TokensReport(List<Token> tokens) implements Report {
                             row.metered() ? Optional.of(answer.usage().get(i)) : Optional.empty(),
                             time(row.createdAtMillis()),
                             time(row.expiresAtMillis()),
-                            row.expired(answer.nowMillis())));
+                            row.expired(answer.nowMillis()),
+                            row.limits()));
         }
         return new TokensReport(List.copyOf(tokens));
     }
@@ -84,7 +90,14 @@ public record TokensReport(List<Token> tokens) implements Report {
     @Override
     public String text() {
         TextTable table =
-                new TextTable("NAME", "ROLE", "PREFIX", "VOLUMES", "PROVISIONED", "EXPIRES");
+                new TextTable(
+                        "NAME",
+                        "ROLE",
+                        "PREFIX",
+                        "VOLUMES",
+                        "PROVISIONED",
+                        "EXPIRES",
+                        "OTHER LIMITS");
         for (Token token : tokens) {
             Quota limit = token.quota;
             table.row(
@@ -103,8 +116,22 @@ public record TokensReport(List<Token> tokens) implements Report {
                                                     ? "/" + new ByteSize(limit.bytes())
                                                     : ""))
                             .orElse(""),
-                    token.expired ? "expired" : token.expiresAt);
+                    token.expired ? "expired" : token.expiresAt,
+                    text(token.storageQuota));
         }
         return table.toString();
+    }
+
+    private static String text(StorageQuota limits) {
+        return Stream.of(
+                        limits.storedBytes() > 0
+                                ? new ByteSize(limits.storedBytes()) + " stored"
+                                : "",
+                        limits.snapshots() > 0 ? limits.snapshots() + " snapshots" : "",
+                        limits.snapshotBytes() > 0
+                                ? new ByteSize(limits.snapshotBytes()) + " in snapshots"
+                                : "")
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining(", "));
     }
 }

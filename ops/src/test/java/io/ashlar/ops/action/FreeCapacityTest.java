@@ -75,6 +75,11 @@ class FreeCapacityTest {
                         new ServerId("s1"), 1, new ServerReport("1", List.of(), List.of(space))));
         catalog.submit(create("thin", 50 * GIB, 1));
         assertEquals(25 * GIB, free(new VolumePolicy(1, 1)).availableBytes());
+        assertEquals(
+                Optional.of(74 * GIB),
+                FreeCapacity.writableBytes(
+                        (Answer.Servers) catalog.ask(new Query.ListServers(true)),
+                        new VolumePolicy(1, 1)));
     }
 
     @Test

@@ -40,6 +40,8 @@ class AccessTest {
             getVolume pvPVA
             deleteVolume PVA
             getPlacement pvPVA
+            getSpace pvPVA
+            getVolumeSpace pvPVA
             explainVolume vVA
             changePolicy PVA {}
             changeLabels PVA {}
@@ -198,7 +200,7 @@ class AccessTest {
                         .filter(probe -> probe.allowed.contains("P"))
                         .filter(probe -> !probe.on("x").equals(probe.on("y")))
                         .toList();
-        assertEquals(30, naming.size());
+        assertEquals(31, naming.size());
         for (Probe probe : naming) {
             ApiClient.Reply reply = tenant.send(probe.on("b-secret"));
             reply.expectProblem(403, "DENIED", "start with 'a-'");

@@ -204,4 +204,30 @@ class RequestsTest {
             assertFalse(data.hasNext());
         }
     }
+
+    @Test
+    void aTenantSeesOnlyTheSpaceOfItsOwnVolumes() {
+        api.createWithSnapshot("base");
+        api.admin.send("POST /v1/volumes/base/snapshots/s/clone {'name':'a-db'}").expect(201);
+        ApiClient tenant = api.client("tenant", Role.VOLUMES, "a-", Quota.NONE);
+        assertEquals(
+                "base@s",
+                api.admin
+                        .send("GET /v1/space?prefix=a-")
+                        .expect(200)
+                        .at("/volumes/0/parent")
+                        .asText());
+        for (String target : List.of("space", "space?prefix=a", "volumes/a-db/space")) {
+            ApiClient.Reply reply = tenant.send("GET /v1/" + target);
+            assertEquals(0, reply.expect(200).path("classes").size());
+            assertTrue(
+                    reply.text().contains("a-db") && !reply.text().contains("base"), reply.text());
+        }
+        tenant.send("GET /v1/space?prefix=b").expectProblem(403, "DENIED", "start with 'a-'");
+        tenant.send("GET /v1/space?deviceClass=ssd")
+                .expectProblem(403, "DENIED", "without a prefix");
+        api.admin
+                .send("GET /v1/space?deviceClass=ssd")
+                .expectProblem(404, "NOT_FOUND", "no device has the class");
+    }
 }

@@ -62,7 +62,7 @@ class CatalogCommandsTest {
             settings: Configure SwitchBalancer
             dev: CreateVolume
             train: CreateVolume
-            token create: CreateToken
+            token create: CreateToken CreateLimitedToken
             token revoke: RevokeToken
             runner: RegisterRunner RemoveRunner RecordBackup EndJob ReportCertificates
             api: OnBehalf RecordRequest StartOperation UpdateOperation
@@ -76,7 +76,7 @@ class CatalogCommandsTest {
             snapshot diff, snapshot list, snapshot mark, snapshot schedules,
             backup delete, backup list, backup prune, backup release, backup repair,
             backup schedules, backup tables, backup verify, rewrite list, hold list,
-            bench, attach, detach, server list, status, explain, doctor, events, top, console,
+            bench, attach, detach, server list, status, explain, doctor, events, top, df, console,
             device adopt, device describe, device export, device inspect, device replace,
             device verify, balance, token list, metadata add, metadata check, metadata export,
             metadata import, metadata override, metadata readdress, metadata rebuild,

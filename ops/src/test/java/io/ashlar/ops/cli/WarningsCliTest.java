@@ -109,7 +109,7 @@ class WarningsCliTest {
     @Test
     void theAdviceReplacesAnExpiringTokenWithAnEqualOne() {
         succeeds(
-                "token create ci --role volumes --prefix ci- --quota-bytes 4097MiB --quota-volumes 3");
+                "token create ci --role volumes --prefix ci- --quota-bytes 4097MiB --quota-volumes 3 --quota-snapshots 9 --quota-snapshot-bytes 0");
         TokenRow old = catalog.tables().tokens().rows().getFirst();
         now += 75 * DAY;
         assertEquals(List.of(), kinds());
@@ -120,6 +120,7 @@ class WarningsCliTest {
 
         assertEquals(List.of(), kinds());
         TokenRow next = catalog.tables().tokens().rows().getFirst();
+        assertEquals(old.storage(), next.storage());
         assertEquals(
                 List.of("ci-2", old.role(), old.prefix(), old.quota(), now + 90 * DAY),
                 List.of(

@@ -50,7 +50,7 @@ final class FillingDevices {
                 device.server() + ":" + device.path(),
                 String.format(
                         Locale.ROOT,
-                        "device %s of server '%s' is full in %.1f days at its recent rate (%s free, %s more each day): add a device, so that the balancer moves mirrors there, or free at least %s by trimming or deleting volumes or snapshots",
+                        "device %s of server '%s' is full in %.1f days at its recent rate (%s free, %s more each day): add a device, so that the balancer moves mirrors there, or free at least %s by trimming or deleting volumes or snapshots, which 'ashlar df' lists",
                         device.path(),
                         device.server(),
                         growth.daysUntilFull(free),

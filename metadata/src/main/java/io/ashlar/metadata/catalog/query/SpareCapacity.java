@@ -120,7 +120,7 @@ final class SpareCapacity {
                 new Problem(
                         Problem.NO_SPARE_CAPACITY,
                         lost.name(),
-                        "if server '%s' failed, mirrors with about %s of data could not be rebuilt for lack of space, such as %s, or delete volumes or snapshots"
+                        "if server '%s' failed, mirrors with about %s of data could not be rebuilt for lack of space, such as %s, or delete volumes or snapshots, which 'ashlar df' lists"
                                 .formatted(lost, new ByteSize(unplacedBytes), reason)));
     }
 

@@ -92,6 +92,12 @@ final class TokenExpiry {
                 + (token.prefix().isEmpty() ? "" : " --prefix " + token.prefix())
                 + limit("--quota-bytes", token.quota().bytes())
                 + limit("--quota-volumes", token.quota().volumes())
+                + limit("--quota-stored", token.limits().storedBytes())
+                + limit("--quota-snapshots", token.limits().snapshots())
+                // Without this option, --quota-bytes would add a default limit.
+                + (token.quota().bytes() > 0 || token.limits().snapshotBytes() > 0
+                        ? " --quota-snapshot-bytes " + token.limits().snapshotBytes()
+                        : "")
                 + " --expires "
                 + new Period(lifetimeMillis(token) / 1000);
     }

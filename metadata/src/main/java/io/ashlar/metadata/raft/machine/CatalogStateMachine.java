@@ -370,7 +370,8 @@ public final class CatalogStateMachine extends BaseStateMachine {
         };
     }
 
-    private Answer read(Query query) {
+    /** Answers a query from this peer's tables, without confirming that it leads. */
+    public Answer read(Query query) {
         GroupState group = leadership.group(getLastAppliedTermIndex().getIndex());
         return tables.read(view -> answer(view, group, query));
     }

@@ -67,6 +67,7 @@ public final class PeerMetrics implements Export {
     private final Instances<ServerSample> servers;
     private final Instances<BackupSample> backups;
     private final Instances<TokenSample> tokens;
+    private final SpaceMetrics space;
     private final Instances<ProblemSample> problems;
     private final CountDownLatch closed = new CountDownLatch(1);
     private Optional<State> shown = Optional.empty();
@@ -91,6 +92,7 @@ public final class PeerMetrics implements Export {
         this.servers = new Instances<>(metrics, "server", ServerSample.class);
         this.backups = new Instances<>(metrics, "backup", BackupSample.class);
         this.tokens = new Instances<>(metrics, "token", TokenSample.class);
+        this.space = new SpaceMetrics(metrics);
         this.problems = new Instances<>(metrics, "problem", ProblemSample.class);
         Thread.ofPlatform().daemon().name(peer + "-metrics").start(this::run);
     }
@@ -118,6 +120,9 @@ public final class PeerMetrics implements Export {
             }
             healthOutdated |= changed;
             showHealth(division, state, now);
+            if (division.getStateMachine() instanceof CatalogStateMachine machine) {
+                space.poll(state.leading, machine::read);
+            }
         } catch (IOException | RuntimeException e) {
             // Expected before the peer has joined, while its log opens, and while a snapshot is
             // installed.

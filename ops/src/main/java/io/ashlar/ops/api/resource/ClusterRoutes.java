@@ -36,13 +36,15 @@ final class ClusterRoutes {
             String id,
             @JsonPropertyDescription("The bytes of all online devices.") long rawCapacity,
             @JsonPropertyDescription(
-                            "The total size of the new volumes with three mirrors that fit without overcommitting.")
+                            "The total size of the new volumes with three mirrors that fit without overcommitting. Empty volumes lower it; see `writable`.")
                     long available,
             @JsonPropertyDescription(
                             "The size of the largest volume with three mirrors that can be created.")
                     long largestVolume,
-            @JsonPropertyDescription("The version of Ashlar that serves this API.")
-                    String version) {}
+            @JsonPropertyDescription("The version of Ashlar that serves this API.") String version,
+            @JsonPropertyDescription(
+                            "The data that volumes with three mirrors can still write, whatever is provisioned. Absent while no device has reported.")
+                    Optional<Long> writable) {}
 
     record Health(
             @JsonPropertyDescription(
@@ -72,7 +74,14 @@ final class ClusterRoutes {
                     Optional<Long> quotaBytes,
             @JsonPropertyDescription("The limit on their number.") Optional<Long> quotaVolumes,
             long usedBytes,
-            long usedVolumes) {}
+            long usedVolumes,
+            @JsonPropertyDescription(
+                            "The limit on `reservedBytes` of `/v1/space`, which includes mirrors and snapshots.")
+                    Optional<Long> quotaStoredBytes,
+            @JsonPropertyDescription("The limit on `snapshots` of `/v1/space`.")
+                    Optional<Long> quotaSnapshots,
+            @JsonPropertyDescription("The limit on `snapshotDataBytes` of `/v1/space`.")
+                    Optional<Long> quotaSnapshotBytes) {}
 
     private ClusterRoutes() {}
 
@@ -113,7 +122,8 @@ final class ClusterRoutes {
                         .sum(),
                 free.availableBytes(),
                 free.largestBytes(),
-                Version.CURRENT);
+                Version.CURRENT,
+                FreeCapacity.writableBytes(servers, PolicyChange.DEFAULT));
     }
 
     private static Health health(MetadataClient metadata) {
@@ -159,9 +169,16 @@ final class ClusterRoutes {
                 token.role().name().toLowerCase(Locale.ROOT),
                 token.prefix(),
                 Instant.ofEpochMilli(token.expiresAtMillis()).toString(),
-                Optional.of(token.quota().bytes()).filter(limit -> limit > 0),
-                Optional.of(token.quota().volumes()).filter(limit -> limit > 0),
+                limit(token.quota().bytes()),
+                limit(token.quota().volumes()),
                 used.bytes(),
-                used.volumes());
+                used.volumes(),
+                limit(token.limits().storedBytes()),
+                limit(token.limits().snapshots()),
+                limit(token.limits().snapshotBytes()));
+    }
+
+    private static Optional<Long> limit(long value) {
+        return Optional.of(value).filter(_ -> value > 0);
     }
 }

@@ -23,6 +23,7 @@ public final class Routes {
         routes.put("cluster", ClusterRoutes.routes());
         routes.put("volumes", new VolumeRoutes(settings, jobs).routes());
         routes.put("snapshots", new SnapshotRoutes(jobs).routes());
+        routes.put("space", SpaceRoutes.routes());
         routes.put("publications", PublicationRoutes.routes());
         routes.put("backups", new BackupRoutes(settings, jobs).routes());
         routes.put("rewrites", new RewriteRoutes(settings, jobs).routes());

@@ -1,0 +1,84 @@
+package io.ashlar.ops.api.resource;
+
+import static io.ashlar.ops.api.route.Access.READ;
+
+import io.ashlar.metadata.api.Query;
+import io.ashlar.ops.action.SpaceQueries;
+import io.ashlar.ops.api.route.Access;
+import io.ashlar.ops.api.route.Call;
+import io.ashlar.ops.api.route.Parameter;
+import io.ashlar.ops.api.route.Route;
+import io.ashlar.ops.report.SpaceReport;
+import io.ashlar.ops.report.VolumeSpaceReport;
+import java.util.List;
+
+/** The routes that show what uses the space. */
+final class SpaceRoutes {
+
+    private static final int DEFAULT_LIMIT = 100;
+    private static final Parameter PREFIX =
+            Parameter.text(
+                    "prefix",
+                    "Counts only the volumes whose names start with this. The default is the token's prefix.");
+    private static final Parameter CLASS =
+            Parameter.text(
+                    "deviceClass",
+                    "Counts only the mirrors on the devices of this class. It needs a token without a prefix.");
+    private static final Parameter CURSOR =
+            Parameter.text("cursor", "The `next` of the previous page.");
+    private static final Parameter LIMIT =
+            new Parameter(
+                    "limit",
+                    "integer",
+                    "The maximum number of volumes, from 0 to %d. The default is %d."
+                            .formatted(Query.ShowUsage.MAX_VOLUMES, DEFAULT_LIMIT));
+
+    private SpaceRoutes() {}
+
+    static List<Route> routes() {
+        return List.of(
+                Route.of(
+                                "GET /v1/space",
+                                "getSpace",
+                                READ,
+                                "Shows the space by device class and by prefix, and the volumes that use the most.")
+                        .with(PREFIX, CLASS, CURSOR, LIMIT)
+                        .answers(200, SpaceReport.class, SpaceRoutes::space),
+                Route.of(
+                                "GET /v1/volumes/{volume}/space",
+                                "getVolumeSpace",
+                                READ,
+                                "Shows the space of a volume and of each of its snapshots.")
+                        .answers(200, VolumeSpaceReport.class, SpaceRoutes::volume));
+    }
+
+    private static SpaceReport space(Call call) {
+        String own = call.token().prefix();
+        String prefix =
+                call.text(PREFIX)
+                        .filter(wanted -> !own.startsWith(wanted))
+                        .map(call::volume)
+                        .orElse(own);
+        call.text(CLASS).ifPresent(_ -> Access.READ_CLUSTER.check(call.token()));
+        SpaceReport all =
+                SpaceQueries.page(
+                        call.cluster(),
+                        new Query.ShowUsage(
+                                prefix,
+                                call.text(CLASS).orElse(""),
+                                call.text(CURSOR).orElse(""),
+                                call.text(LIMIT).map(Integer::parseInt).orElse(DEFAULT_LIMIT)));
+        return new SpaceReport(
+                own.isEmpty() ? all.classes() : List.of(),
+                all.prefixes(),
+                all.volumes().stream().map(volume -> volume.seenBy(call::sees)).toList(),
+                all.next());
+    }
+
+    private static VolumeSpaceReport volume(Call call) {
+        VolumeSpaceReport space =
+                SpaceQueries.volume(
+                        call.cluster(), call.cluster().volumeOrRetained(call.volume()).volume());
+        return new VolumeSpaceReport(space.volume().seenBy(call::sees), space.snapshots());
+    }
+}

@@ -1,0 +1,63 @@
+package io.ashlar.ops.cli;
+
+import io.ashlar.metadata.api.Query;
+import io.ashlar.ops.action.SpaceQueries;
+import io.ashlar.ops.cli.session.OutputFormat;
+import io.ashlar.ops.cli.session.Session;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code ashlar df}: shows what uses the space. */
+@Command(
+        name = "df",
+        description =
+                "Shows the space by device class and by prefix, and the volumes that use the most.")
+final class DfCommand implements Runnable {
+
+    private final Session session;
+
+    @Option(
+            names = "--prefix",
+            paramLabel = "TEXT",
+            description = "Counts only the volumes whose names start with this text.")
+    private String prefix = "";
+
+    @Option(
+            names = {"--device-class", "--class"},
+            paramLabel = "CLASS",
+            description = "Counts only the mirrors on the devices of this class.")
+    private String deviceClass = "";
+
+    @Option(
+            names = "--limit",
+            defaultValue = "20",
+            paramLabel = "N",
+            description =
+                    "The number of volumes to list, at most "
+                            + Query.ShowUsage.MAX_VOLUMES
+                            + " (default: ${DEFAULT-VALUE}).")
+    private int limit;
+
+    @Option(
+            names = "--after",
+            paramLabel = "CURSOR",
+            description =
+                    "Continues the list of volumes at the cursor that the previous page printed.")
+    private String after = "";
+
+    @Option(names = "--json", description = "The same as '-o json'.")
+    private boolean json;
+
+    DfCommand(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public void run() {
+        session.format(json ? OutputFormat.JSON : session.format());
+        session.print(
+                session.withClient(metadata ->
+                        SpaceQueries.page(
+                                metadata, new Query.ShowUsage(prefix, deviceClass, after, limit))));
+    }
+}

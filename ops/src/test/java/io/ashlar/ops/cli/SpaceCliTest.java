@@ -1,0 +1,314 @@
+package io.ashlar.ops.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.SnapshotId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.Catalog;
+import io.ashlar.metadata.catalog.query.LargestUsers;
+import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.model.ExtentCut;
+import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.MirrorSpace;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.StorageQuota;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.cli.session.Session;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests {@code df}, the space in other commands, and their advice, against an in-memory metadata
+ * group.
+ */
+class SpaceCliTest {
+
+    private static final long MIB = 1 << 20;
+    private static final Holder SERVER = new Holder(new ServerId("s1"), 7);
+    private static final DeviceId OLD = new DeviceId(new UUID(4, 1));
+    private static final DeviceId NEW = new DeviceId(new UUID(4, 2));
+    private static final Pattern ADVICE = Pattern.compile("'ashlar ([^']+)'");
+
+    private final Catalog catalog = new Catalog(new ClusterId(new UUID(1, 2)));
+    private final ServerReport report =
+            new ServerReport(
+                            "",
+                            List.of(),
+                            List.of(
+                                    new ServerReport.DeviceSpace(OLD, 16 * MIB, 1008 * MIB),
+                                    new ServerReport.DeviceSpace(NEW, 0, 1024 * MIB)))
+                    .withAbilities(ServerReport.ABILITIES);
+    private final MetadataClient client = new Group();
+    private boolean oldLeader;
+    private String out = "";
+    private String err = "";
+
+    /** The catalog, with a coordinator that flattens at once. */
+    private final class Group implements MetadataClient {
+        private static final Answer UNKNOWN =
+                new Answer.Rejected(ErrorCode.WRONG_VERSION, "unknown kind");
+
+        @Override
+        public Answer submit(Command command) {
+            Answer answer =
+                    oldLeader && command instanceof Command.CreateLimitedToken
+                            ? UNKNOWN
+                            : catalog.submit(command);
+            if (command instanceof Command.FlattenVolume(VolumeId id)) {
+                asCoordinator(
+                        catalog.tables().volumes().get(id).orElseThrow().name(),
+                        row -> new Command.OriginCopied(id, row.lease().epoch()));
+            }
+            return answer;
+        }
+
+        @Override
+        public Answer ask(Query query) {
+            return oldLeader
+                            && (query instanceof Query.ShowUsage
+                                    || query instanceof Query.ShowVolumeUsage)
+                    ? UNKNOWN
+                    : catalog.ask(query);
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    @BeforeEach
+    void anImageWithTwoClones() {
+        catalog.submit(
+                new Command.RegisterServer(
+                        SERVER.server(),
+                        new UUID(3, 1),
+                        SERVER.nonce(),
+                        "zone",
+                        new HostPort("127.0.0.1", 7001),
+                        new HostPort("127.0.0.1", 8001),
+                        List.of(
+                                new Command.OfferedDevice(OLD, "/old", 1L << 30),
+                                new Command.OfferedDevice(NEW, "/new", 1L << 30))));
+        catalog.ask(new Query.Heartbeat(SERVER.server(), SERVER.nonce(), report));
+        succeeds("device set-class s1 /old old");
+        succeeds("device set-class s1 /new new");
+        succeeds("volume create golden --size 16MiB --mirrors 1 --device-class old");
+        snapshot("golden");
+        succeeds("snapshot clone golden@v1 vm1 --device-class new");
+        succeeds("snapshot clone golden@v1 vm2 --device-class new");
+    }
+
+    private VolumeRow row(String name) {
+        return ((Answer.Volume) catalog.ask(new Query.ShowVolume(name))).view().volume();
+    }
+
+    private void asCoordinator(String name, Function<VolumeRow, Command> command) {
+        catalog.submit(new Command.AcquireLease(row(name).id(), SERVER, false));
+        assertFalse(catalog.submit(command.apply(row(name))) instanceof Answer.Rejected);
+        catalog.submit(new Command.ReleaseLease(row(name).id(), SERVER, row(name).lease().epoch()));
+    }
+
+    private void snapshot(String name) {
+        Answer planned =
+                catalog.submit(
+                        new Command.PlanSnapshots(
+                                new UUID(5, name.hashCode()),
+                                List.of(new Command.WantedSnapshot(name, "v1")),
+                                0));
+        SnapshotId id = ((Answer.Snapshots) planned).snapshots().getFirst().id();
+        asCoordinator(
+                name,
+                row ->
+                        new Command.SnapshotTaken(
+                                row.id(),
+                                id,
+                                row.lease().epoch(),
+                                List.of(
+                                        new ExtentCut(
+                                                row.extents().getFirst(),
+                                                row.lease().epoch(),
+                                                5))));
+    }
+
+    /**
+     * The image has 8 MiB, of which it has replaced 2 MiB since its snapshot. The clones are empty.
+     */
+    private void reportSizes() {
+        VolumeView golden = ((Answer.Volume) catalog.ask(new Query.ShowVolume("golden"))).view();
+        MirrorSpace space =
+                new MirrorSpace(
+                        golden.extents().getFirst().mirrors().getFirst(),
+                        true,
+                        List.of(golden.snapshots().getFirst().id()),
+                        List.of(
+                                new MirrorSpace.Span(0, 0, 2 * MIB),
+                                new MirrorSpace.Span(0, 1, 6 * MIB),
+                                new MirrorSpace.Span(1, 1, 2 * MIB)));
+        catalog.ask(
+                new Query.ReportSizes(
+                        SERVER.server(), SERVER.nonce(), 0, List.of(space), List.of(OLD, NEW)));
+    }
+
+    private int run(String line) {
+        StringWriter printed = new StringWriter();
+        StringWriter errors = new StringWriter();
+        String[] words = line.split(" ");
+        int code =
+                Ashlar.commandLine(
+                                (_, _) -> client,
+                                Map.of(Session.GROUP_VARIABLE, "127.0.0.1:6001"),
+                                new PrintWriter(printed, true),
+                                new PrintWriter(errors, true),
+                                words)
+                        .execute(words);
+        out = printed.toString().replaceAll(" +", " ");
+        err = errors.toString();
+        return code;
+    }
+
+    private String succeeds(String line) {
+        assertEquals(0, run(line), () -> line + ": " + err);
+        return out;
+    }
+
+    private void fails(String reason, String line) {
+        assertEquals(1, run(line), () -> out + err);
+        assertContains(reason, err);
+    }
+
+    private JsonNode json(String line) throws IOException {
+        return new ObjectMapper().readTree(succeeds("-o json " + line));
+    }
+
+    private static void assertContains(String part, String text) {
+        assertTrue(text.contains(part), text);
+    }
+
+    private void follow(String message) {
+        List<String> commands =
+                ADVICE.matcher(message).results().map(found -> found.group(1)).toList();
+        assertFalse(commands.isEmpty(), message);
+        commands.forEach(this::succeeds);
+    }
+
+    @Test
+    void spaceIsUnknownUntilItIsReported() throws IOException {
+        assertContains("golden 16MiB 1 unknown unknown unknown unknown -", succeeds("df"));
+        assertContains("* 3 (1 unknown) 1 - unknown 48MiB unknown - unknown", out);
+        assertTrue(json("snapshot list").at("/snapshots/0/freesBytes").isNull());
+        reportSizes();
+        assertContains("old 1 1GiB 16MiB 16MiB 1008MiB", succeeds("df"));
+        assertContains("* 3 1 - 10MiB 48MiB 56MiB - 8MiB", out);
+        assertContains(
+                "golden 16MiB 1 8MiB 10MiB 2MiB 2MiB -\nvm1 16MiB 1 0B 0B 0B 0B golden@v1", out);
+        assertContains("taken - 8MiB 0B", succeeds("snapshot list golden"));
+        JsonNode shown = json("volume show golden");
+        assertEquals("golden", shown.path("name").asText());
+        assertEquals(10 * MIB, shown.at("/space/volume/usedBytes").asLong());
+    }
+
+    @Test
+    void dfSelectsAndPages() throws IOException {
+        reportSizes();
+        JsonNode first = json("df --limit 2");
+        JsonNode second = json("df --limit 2 --after " + first.path("next").asText());
+        assertEquals(List.of("golden", "vm1"), first.path("volumes").findValuesAsText("name"));
+        assertEquals(List.of("vm2"), second.path("volumes").findValuesAsText("name"));
+        assertTrue(second.path("next").isNull());
+        assertEquals(
+                List.of("golden"),
+                json("df --device-class OLD").path("volumes").findValuesAsText("name"));
+        assertEquals(
+                List.of("vm1", "vm2"),
+                json("df --prefix vm").path("volumes").findValuesAsText("name"));
+        fails("no device has the class 'odl'; the classes are new, old", "df --device-class odl");
+        fails("no volume's name begins with 'mv'", "df --prefix mv");
+        fails("is not the cursor of a page", "df --after vm1");
+        fails("a page has 0 to 1000 volumes", "df --limit -1");
+    }
+
+    @Test
+    void theCommandsForADeletedParentFreeItsSpace() {
+        reportSizes();
+        succeeds("volume delete golden --snapshots");
+        snapshot("vm2");
+        assertContains("golden~1 (deleted) 16MiB 1 0B 8MiB 8MiB 0B -", succeeds("df"));
+        Answer.Servers servers = (Answer.Servers) catalog.ask(new Query.ListServers(true));
+        LeaderView leader =
+                new LeaderView(List.of(), Map.of(), servers.reports(), Set.of(), Map.of(), 0, 0);
+        String advice = LargestUsers.describe(catalog.tables(), leader, OLD);
+        assertContains("frees 8MiB", advice);
+        follow(advice);
+        assertEquals(List.of(), catalog.tables().volumes().rows());
+    }
+
+    @Test
+    void theAdviceOfARefusedDrainReleasesADeletedParent() {
+        snapshot("vm2");
+        succeeds("volume delete golden --snapshots");
+        fails("which volume 'golden~1' requires", "device drain s1 /old");
+        follow(err);
+        succeeds("device drain s1 /old");
+    }
+
+    @Test
+    void theAdviceOfARefusedDrainChangesALiveVolume() {
+        fails("which volume 'golden' requires", "device drain s1 /old");
+        follow(err);
+        succeeds("device drain s1 /old");
+    }
+
+    private StorageQuota limits(String options) {
+        succeeds("token create t --role volumes --prefix vm " + options);
+        StorageQuota limits = catalog.tables().tokens().rows().getFirst().limits();
+        catalog.submit(new Command.RevokeToken("t"));
+        return limits;
+    }
+
+    @Test
+    void aQuotaOfBytesAlsoLimitsSnapshotsByDefault() {
+        assertEquals(new StorageQuota(0, 0, 64 * MIB), limits("--quota-bytes 32MiB"));
+        assertEquals(StorageQuota.NONE, limits("--quota-bytes 32MiB --quota-snapshot-bytes 0"));
+        assertEquals(StorageQuota.NONE, limits("--quota-volumes 2"));
+        assertEquals(
+                new StorageQuota(99 * MIB, 5, 0),
+                limits("--quota-bytes 32MiB --quota-stored 99MiB --quota-snapshots 5"));
+        fails(
+                "--quota-stored 1MiB is below the 32MiB",
+                "token create t --role volumes --prefix vm --quota-stored 1MiB");
+    }
+
+    @Test
+    void releasedCommandsWorkWithAnEarlierLeader() {
+        oldLeader = true;
+        succeeds("volume show golden");
+        assertContains("unknown unknown", succeeds("snapshot list"));
+        fails("upgrade the metadata peers", "df");
+        assertEquals(StorageQuota.NONE, limits("--quota-bytes 32MiB"));
+        assertContains("are not limited", err);
+        assertEquals(
+                1, run("token create t --role volumes --quota-bytes 1GiB --quota-snapshots 5"));
+    }
+}
