@@ -1,5 +1,6 @@
 package io.ashlar.ops.csi;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -33,6 +34,7 @@ public interface Cluster {
     }
 
     /** Returns the conditions of listed volumes; none if the leader runs an earlier version. */
+    @Internal
     default Map<VolumeId, VolumeCondition> conditions(Answer.Volumes listed) {
         return Conditions.of(query -> ask(query, Answer.class), listed);
     }
