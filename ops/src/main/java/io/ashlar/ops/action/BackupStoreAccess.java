@@ -18,7 +18,8 @@ public record BackupStoreAccess(String location, Optional<Path> key) {
     public <R> R use(Consumer<String> warnings, Function<Backups, R> work) {
         Optional<BackupKey> secret = key.map(BackupKey::read);
         try (Backups backups = Backups.open(location, secret)) {
-            R result = work.apply(backups.warningTo(warnings));
+            R result =
+                    work.apply(key.map(backups::withKeyFile).orElse(backups).warningTo(warnings));
             secret.ifPresent(used -> used.warnings().forEach(warnings));
             return result;
         }

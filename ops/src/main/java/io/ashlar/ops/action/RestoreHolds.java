@@ -1,5 +1,6 @@
 package io.ashlar.ops.action;
 
+import io.ashlar.common.config.ShellWord;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
@@ -86,10 +87,13 @@ final class RestoreHolds {
                                                 source.name(),
                                                 reason,
                                                 id,
-                                                source.store().isEmpty() ? "STORE" : source.store(),
+                                                source.store().isEmpty()
+                                                        ? "STORE"
+                                                        : ShellWord.of(source.store()),
                                                 source.keyFile().isEmpty()
                                                         ? ""
-                                                        : " --key " + source.keyFile())));
+                                                        : " --key "
+                                                                + ShellWord.of(source.keyFile()))));
     }
 
     /** Returns why the hold could not be released, if so. */

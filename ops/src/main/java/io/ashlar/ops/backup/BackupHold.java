@@ -175,8 +175,11 @@ public final class BackupHold implements AutoCloseable {
         cleanUp(() -> holds.find(object).ifPresent(_ -> holds.remove(object)))
                 .ifPresent(e ->
                         store.warn(
-                                "cannot release the hold on backup '%s' (%s): run 'ashlar backup release %s'"
-                                        .formatted(name(), e.getMessage(), id)));
+                                "cannot release the hold on backup '%s' (%s): run %s"
+                                        .formatted(
+                                                name(),
+                                                e.getMessage(),
+                                                store.environment().releaseCommand(id))));
     }
 
     /** Stops the heartbeats. The hold stays, and is listed as having none. */

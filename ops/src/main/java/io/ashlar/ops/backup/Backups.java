@@ -1,5 +1,6 @@
 package io.ashlar.ops.backup;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
@@ -96,7 +97,10 @@ public final class Backups implements AutoCloseable {
                                         ErrorCode.NOT_FOUND,
                                         "backups need ashlar-stores.jar beside the other jars"));
         return new Backups(
-                SharedStores.open(location, () -> openObjects(location)), key, compression);
+                SharedStores.open(location, () -> openObjects(location)),
+                key,
+                compression,
+                Environment.system().withOption("--store", location));
     }
 
     private static ObjectStore openObjects(String location) {
@@ -153,6 +157,19 @@ public final class Backups implements AutoCloseable {
     /** The usual name of a backup that is made at this time. */
     public static String nameAt(Instant time) {
         return time.truncatedTo(ChronoUnit.SECONDS).toString().replace(':', '-');
+    }
+
+    /** Returns a view of this store that names the key file in the commands of its messages. */
+    @Internal
+    public Backups withKeyFile(Path file) {
+        return new Backups(
+                objects, key, compression, environment.withOption("--key", file.toString()));
+    }
+
+    /** Says who holds a backup of this store, and how the hold ends. */
+    @Internal
+    public String describe(Hold hold) {
+        return hold.description(environment);
     }
 
     private VolumeStore store(String volume) {
@@ -395,7 +412,9 @@ public final class Backups implements AutoCloseable {
 
     private Pruned warnOfHolds(PruneResult result) {
         for (Hold hold : result.held()) {
-            environment.warnings().accept("an expired backup is kept: " + hold.description());
+            environment
+                    .warnings()
+                    .accept("an expired backup is kept: " + hold.description(environment));
         }
         return result.pruned();
     }

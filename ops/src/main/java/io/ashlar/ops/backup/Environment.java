@@ -1,6 +1,8 @@
 package io.ashlar.ops.backup;
 
+import io.ashlar.common.config.ShellWord;
 import java.time.InstantSource;
+import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
@@ -16,14 +18,26 @@ import org.slf4j.LoggerFactory;
  * @param threads creates an executor for each group of concurrent requests
  * @param owner the identity that this process records in its locks
  * @param warnings receives messages about problems that do not stop the command
+ * @param storeOptions the options that open the store, for commands in messages
  */
 record Environment(
         int packBytes,
         Supplier<ExecutorService> threads,
         InstantSource clock,
         LockOwner owner,
-        Consumer<String> warnings) {
+        Consumer<String> warnings,
+        String storeOptions) {
     private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
+
+    /** Creates the environment of a store without a location. */
+    Environment(
+            int packBytes,
+            Supplier<ExecutorService> threads,
+            InstantSource clock,
+            LockOwner owner,
+            Consumer<String> warnings) {
+        this(packBytes, threads, clock, owner, warnings, "");
+    }
 
     /** The environment of this process. Warnings are logged. */
     static Environment system() {
@@ -36,10 +50,26 @@ record Environment(
     }
 
     Environment with(LockOwner other) {
-        return new Environment(packBytes, threads, clock, other, warnings);
+        return new Environment(packBytes, threads, clock, other, warnings, storeOptions);
     }
 
     Environment warningTo(Consumer<String> other) {
-        return new Environment(packBytes, threads, clock, owner, other);
+        return new Environment(packBytes, threads, clock, owner, other, storeOptions);
+    }
+
+    /** Returns a copy whose printed commands have this option too. */
+    Environment withOption(String name, String value) {
+        return new Environment(
+                packBytes,
+                threads,
+                clock,
+                owner,
+                warnings,
+                storeOptions + " " + name + " " + ShellWord.of(value));
+    }
+
+    /** Returns the quoted command that releases a hold in this store. */
+    String releaseCommand(UUID hold) {
+        return "'ashlar backup release " + hold + storeOptions + "'";
     }
 }

@@ -18,11 +18,11 @@ public record Hold(
         UUID id, String volume, String backup, String owner, Instant since, boolean active) {
 
     /** Says who holds the backup, and how the hold ends. */
-    public String description() {
+    String description(Environment environment) {
         String holder = "backup '%s@%s' is held by %s".formatted(volume, backup, owner);
         return active
                 ? holder + ", which still sends heartbeats: wait until it ends"
-                : "%s, which sends no heartbeats: finish or undo that, or run 'ashlar backup release %s'"
-                        .formatted(holder, id);
+                : "%s, which sends no heartbeats: finish or undo that, or run %s"
+                        .formatted(holder, environment.releaseCommand(id));
     }
 }

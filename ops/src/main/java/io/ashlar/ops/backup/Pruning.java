@@ -160,11 +160,13 @@ final class Pruning {
         }
     }
 
-    private static void requireNone(List<Hold> held) {
+    private void requireNone(List<Hold> held) {
         if (!held.isEmpty()) {
             throw new StorageException(
                     ErrorCode.IN_USE,
-                    held.stream().map(Hold::description).collect(Collectors.joining("; ")));
+                    held.stream()
+                            .map(hold -> hold.description(store.environment()))
+                            .collect(Collectors.joining("; ")));
         }
     }
 

@@ -442,7 +442,7 @@ final class BackupCommands {
         for (Hold hold : holds) {
             if (hold.active() && !force) {
                 throw new StorageException(
-                        ErrorCode.IN_USE, hold.description() + ", or add --force");
+                        ErrorCode.IN_USE, backups.describe(hold) + ", or add --force");
             }
         }
         return holds.stream().flatMap(hold -> backups.release(hold.volume(), id).stream()).toList();

@@ -3,6 +3,7 @@ package io.ashlar.ops.doctor;
 import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.HostPort;
+import io.ashlar.common.config.ShellWord;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
@@ -59,7 +60,8 @@ public final class ClusterCheck {
                             "disk",
                             name,
                             "device %s has failed: replace the disk and restart the server, or run 'ashlar device remove %s %s' if it is permanently gone"
-                                    .formatted(name, device.server(), device.path())));
+                                    .formatted(
+                                            name, device.server(), ShellWord.of(device.path()))));
         }
         for (ServerReport report : cluster.reports().values()) {
             for (ServerReport.DeviceSpace space : report.devices()) {

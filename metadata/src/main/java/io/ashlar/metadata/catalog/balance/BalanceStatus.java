@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.balance;
 
+import io.ashlar.common.config.ShellWord;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.LeaderView;
@@ -113,7 +114,7 @@ public final class BalanceStatus {
                                                 device,
                                                 refusal.answer().message(),
                                                 device.row.server(),
-                                                device.row.path())));
+                                                ShellWord.of(device.row.path()))));
             }
         }
         return problems;
