@@ -132,7 +132,9 @@ public record VolumeFault(
             case POWER_LOSS ->
                     "bring back %s, or run 'ashlar resume', an override that gives up only unflushed writes"
                             .formatted(where);
-            case NO_PARENT, PARENT_STALE -> "bring back " + where;
+            case NO_PARENT, PARENT_STALE ->
+                    "bring back %s, or see 'ashlar explain %s'"
+                            .formatted(where, subject.split("@", 2)[0]);
             case NO_KEY -> "add the key to the servers' --master-key file, and reload them";
             case REWRITE -> "see 'ashlar rewrite list'";
             case UNREADABLE_BLOCK, DEVICE_FULL, TOO_FEW_COPIES ->

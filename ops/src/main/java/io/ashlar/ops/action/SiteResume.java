@@ -131,9 +131,16 @@ public final class SiteResume {
         if (row(servers, server).state() == ServerState.ALIVE) {
             throw new StorageException(
                     ErrorCode.CONFLICT,
-                    "server '"
-                            + server
-                            + "' is alive, so no volume has to continue without it; nothing was changed");
+                    "server '%s' is alive, so it cannot be given up%s; nothing was changed"
+                            .formatted(
+                                    server,
+                                    servers.devices().stream()
+                                                    .anyMatch(device ->
+                                                            device.server().equals(server)
+                                                                    && device.state()
+                                                                            != DeviceState.ONLINE)
+                                            ? ": omit --without to give up its failed device"
+                                            : ""));
         }
     }
 

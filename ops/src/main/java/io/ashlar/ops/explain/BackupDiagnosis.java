@@ -9,9 +9,9 @@ import java.util.Optional;
 final class BackupDiagnosis {
     private static final String RETRIED =
             "A failed backup is retried within a quarter of its period.";
-    private static final String REMEDY =
-            "See 'ashlar backup schedules'; after fixing the cause, 'ashlar backup run VOLUME'"
-                    + " retries at once.";
+
+    /** The most commands in one finding. */
+    private static final int MAX_COMMANDS = 5;
 
     private BackupDiagnosis() {}
 
@@ -38,7 +38,8 @@ final class BackupDiagnosis {
                             "the scheduled backups of "
                                     + Count.names(volumes, "volume")
                                     + " fail or are overdue",
-                            failing.getFirst()));
+                            failing.getFirst(),
+                            volumes));
         }
         return findings.isEmpty()
                 ? Optional.empty()
@@ -49,12 +50,28 @@ final class BackupDiagnosis {
     static List<Finding> of(List<Problem> problems, String volume) {
         return ofKind(problems, Problem.BACKUP).stream()
                 .filter(problem -> problem.subject().equals(volume))
-                .map(problem -> finding("its scheduled backup fails or is overdue", problem))
+                .map(problem ->
+                        finding(
+                                "its scheduled backup fails or is overdue",
+                                problem,
+                                List.of(volume)))
                 .toList();
     }
 
-    private static Finding finding(String what, Problem cause) {
-        return new Finding(Urgency.NOTICE, what, cause.message(), RETRIED, REMEDY);
+    private static Finding finding(String what, Problem cause, List<String> volumes) {
+        List<String> retries =
+                volumes.stream()
+                        .limit(MAX_COMMANDS)
+                        .map("'ashlar backup run %s'"::formatted)
+                        .toList();
+        return new Finding(
+                Urgency.NOTICE,
+                what,
+                cause.message(),
+                RETRIED,
+                "Remove the cause, which 'ashlar backup schedules' shows for each schedule. To retry at once, run "
+                        + Count.list(retries)
+                        + ".");
     }
 
     private static List<Problem> ofKind(List<Problem> problems, String kind) {

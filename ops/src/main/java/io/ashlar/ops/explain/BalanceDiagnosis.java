@@ -50,7 +50,10 @@ final class BalanceDiagnosis {
                                 mirrors == 0
                                         ? "It is empty and may be taken out of the server."
                                         : "Its mirrors move to other devices while their extents are healthy.",
-                                ""));
+                                mirrors == 0 && cluster.online(device.id())
+                                        ? DeviceAdvice.drained(
+                                                device.server(), device.id(), cluster)
+                                        : ""));
             }
         }
         balance.problems()

@@ -1,8 +1,10 @@
 package io.ashlar.ops.explain;
 
 import io.ashlar.common.crypt.MasterId;
+import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.Verdict;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeReference;
@@ -43,8 +45,7 @@ final class CauseFindings {
         List<ServerId> awaited = new ArrayList<>();
         causes.all()
                 .forEach((cause, extents) -> {
-                    if (cause instanceof Cause.ServerGone(var server)
-                            && extents.worst() == Urgency.STOPPED) {
+                    if (cause instanceof Cause.ServerGone(var server) && hasLastWrites(extents)) {
                         awaited.add(server);
                     }
                 });
@@ -85,13 +86,25 @@ final class CauseFindings {
                                 .max(Comparator.naturalOrder()));
     }
 
+    /** Whether I/O is blocked, and not only because it waits for all mirrors after a power loss. */
+    private boolean hasLastWrites(Extents extents) {
+        return extents.worst() == Urgency.STOPPED && !waitsAfterPowerLoss();
+    }
+
+    private boolean waitsAfterPowerLoss() {
+        return condition
+                .outage()
+                .filter(fault -> fault.kind() == VolumeFault.Kind.POWER_LOSS)
+                .isPresent();
+    }
+
     private Finding dated(Cause cause, Extents extents) {
         String volume = view.volume().name();
         return finding(cause, extents).since(cluster.history().since(cause, volume, cluster));
     }
 
     private Finding finding(Cause cause, Extents extents) {
-        boolean stopped = extents.worst() == Urgency.STOPPED;
+        boolean stopped = hasLastWrites(extents);
         String where =
                 view.extents().size() == 1
                         ? ""
@@ -118,8 +131,10 @@ final class CauseFindings {
                             missing(server, stopped) + where,
                             "the device " + cluster.path(device) + " of " + server + " has failed",
                             stopped ? waits() : replaced(server),
-                            deviceRemedy(server, cluster.isReplaced(device))
-                                    + (stopped ? " " + lastResort() : ""));
+                            stopped
+                                    ? "Check the log of %s, repair the disk, and restart %s. %s"
+                                            .formatted(server, server, lastResort())
+                                    : DeviceAdvice.failed(server, device, cluster));
             case Cause.DeviceFull(ServerId server, var device) ->
                     ServerDiagnosis.full(server, device, cluster);
             case Cause.Suspect(ServerId server) ->
@@ -138,7 +153,7 @@ final class CauseFindings {
             case Cause.OfVolume(var kind, var servers, String subject) ->
                     ofVolume(VolumeFault.of(kind, servers, subject), extents.worst());
             case Cause.DeviceSlow(ServerId server, var device) ->
-                    ServerDiagnosis.slow(server, cluster.path(device));
+                    ServerDiagnosis.slow(server, device, cluster);
             case Cause.Behind(ServerId server) ->
                     new Finding(
                             extents.worst(),
@@ -190,25 +205,23 @@ final class CauseFindings {
                             "Reads continue. Writes resume when enough mirrors are in sync.",
                             "Bring back the missing mirrors, or accept the risk with 'ashlar volume set %s --min-copies %d'."
                                     .formatted(view.volume().name(), condition.usable()));
-            case Cause.NoPlace() ->
-                    new Finding(
-                            extents.worst(),
-                            "a mirror cannot be placed" + where,
-                            "no other live server has a device with enough free space",
-                            "The mirror is created as soon as space is available.",
-                            "Add a server or a device, or free some space.");
+            case Cause.NoPlace() -> noPlace(extents, where);
         };
     }
 
     private Finding unusable(
             VolumeFault.Kind kind, ServerId server, Extents extents, String where) {
         VolumeFault fault = VolumeFault.of(kind, List.of(server), "");
-        boolean stopped = extents.worst() == Urgency.STOPPED;
+        boolean stopped = hasLastWrites(extents);
         return new Finding(
                 extents.worst(),
                 missing(server, stopped) + where,
                 fault.cause(),
-                stopped ? waits() : "The volume continues without this mirror.",
+                stopped
+                        ? waits()
+                        : condition.writable() == Verdict.NO
+                                ? ""
+                                : "The volume continues without this mirror.",
                 Count.sentence(fault.remedy(VolumeReference.of(view))));
     }
 
@@ -223,22 +236,40 @@ final class CauseFindings {
                 Count.sentence(fault.remedy(VolumeReference.of(view))));
     }
 
+    private Finding noPlace(Extents extents, String where) {
+        long alive = cluster.servers().keySet().stream().filter(cluster::alive).count();
+        boolean few = alive < view.volume().policy().mirrors();
+        return new Finding(
+                extents.worst(),
+                "a mirror cannot be placed" + where,
+                few
+                        ? "every live server already has a mirror"
+                        : "no other live server has a device with enough free space",
+                few
+                        ? "The mirror is created as soon as another server is alive."
+                        : "The mirror is created as soon as space is available.",
+                few ? "Add a server." : "Add a server or a device, or free some space.");
+    }
+
     private String restartAdvice(ServerId server, boolean stopped) {
         if (stopped) {
             return "Restart " + server + ". " + lastResort();
         }
-        return condition.usable() == 0 && condition.fault(VolumeFault.Kind.POWER_LOSS).isEmpty()
-                ? "Restarting it does not unblock I/O: its mirror is stale."
-                : "Restart " + server + ". Only the blocks that changed are resynced.";
+        if (condition.usable() == 0 && !hasInSyncMirror(server)) {
+            return "Restarting it does not unblock I/O: its mirror is stale.";
+        }
+        return "Restart "
+                + server
+                + ". Only the blocks that changed are resynced."
+                + (condition.usable() == 0 || isRetiring(server) || hasSpareServer()
+                        ? ""
+                        : " If it is permanently lost, add a server.");
     }
 
-    private static String deviceRemedy(ServerId server, boolean replaced) {
-        return replaced
-                ? "The disk has already been replaced. To rebuild its mirrors sooner, lower 'ashlar"
-                        + " settings --repair-after'."
-                : "Check the log of "
-                        + server
-                        + ", repair or replace the disk, and restart the server.";
+    private boolean hasInSyncMirror(ServerId server) {
+        return view.extents().stream()
+                .flatMap(extent -> extent.current().stream())
+                .anyMatch(mirror -> causes.location(mirror).server().equals(server));
     }
 
     private static String missing(ServerId server, boolean stopped) {
@@ -255,19 +286,39 @@ final class CauseFindings {
         return "If it is permanently lost, " + giveUp();
     }
 
-    /** Names an override for the first extent that has no usable mirror, if it has a stale one. */
+    /** Says how to continue without the in-sync mirrors of the first extent that has lost them. */
     private String giveUp() {
-        return view.extents().stream()
-                .filter(extent ->
-                        extent.current().stream()
-                                .noneMatch(mirror -> cluster.reachable(causes.location(mirror))))
-                .flatMap(extent -> extent.mirrors().stream())
+        String name = VolumeReference.of(view);
+        List<MirrorId> stale =
+                view.extents().stream()
+                        .filter(extent ->
+                                extent.current().stream()
+                                        .noneMatch(mirror ->
+                                                cluster.reachable(causes.location(mirror))))
+                        .flatMap(extent ->
+                                extent.mirrors().stream()
+                                        .filter(mirror -> !extent.current().contains(mirror)))
+                        .toList();
+        return stale.stream()
                 .filter(causes::usable)
                 .findFirst()
                 .map(mirror ->
                         "'ashlar volume override %s --mirror %s --reason lost' shows what promoting a stale mirror would lose."
-                                .formatted(VolumeReference.of(view), mirror))
-                .orElse("start a server with a stale mirror for an override, or restore a backup.");
+                                .formatted(name, mirror))
+                .or(() ->
+                        stale.stream()
+                                .map(causes::location)
+                                .filter(at -> cluster.online(at.device()))
+                                .findFirst()
+                                .map(at ->
+                                        "start %s, whose stale mirror an override can then promote."
+                                                .formatted(at.server())))
+                .orElse(
+                        view.volume().deleted()
+                                ? "restore the clones of %s from backups, and delete them and its snapshots."
+                                        .formatted(name)
+                                : "restore a backup to a new volume, and delete volume %s."
+                                        .formatted(name));
     }
 
     /** Whether a mirror on this server was created to replace a retiring one. */
@@ -286,6 +337,9 @@ final class CauseFindings {
     }
 
     private String replaced(ServerId gone) {
+        if (waitsAfterPowerLoss()) {
+            return "After the power loss, the volume needs all its in-sync mirrors.";
+        }
         if (SpaceDiagnosis.of(cluster.problems(), VolumeReference.of(view)).isPresent()
                 && !cluster.inMaintenance(gone)) {
             return "The mirror is not rebuilt completely until there is enough free space.";
@@ -296,27 +350,31 @@ final class CauseFindings {
         if (cluster.inMaintenance(gone)) {
             return "The mirror is not rebuilt while " + gone + " is in maintenance mode.";
         }
-        boolean elsewhere =
-                cluster.servers().keySet().stream()
-                        .filter(server -> !server.equals(gone) && cluster.alive(server))
-                        .anyMatch(server -> !holdsAll(server));
         String after =
                 Count.duration(
                         condition.usable() == 1
                                 ? cluster.settings().urgentRepairAfter()
                                 : cluster.settings().repairAfter());
-        return elsewhere
+        return hasSpareServer()
                 ? "If this lasts " + after + ", the mirror is rebuilt on another server."
                 : "The mirror cannot be rebuilt elsewhere: every other live server already has"
                         + " one.";
+    }
+
+    /** Whether a live server with a working device has no reachable mirror of some extent. */
+    private boolean hasSpareServer() {
+        return cluster.devices().values().stream()
+                .filter(device -> cluster.alive(device.server()) && cluster.online(device.id()))
+                .anyMatch(device -> !holdsAll(device.server()));
     }
 
     private boolean holdsAll(ServerId server) {
         return view.extents().stream()
                 .allMatch(extent ->
                         extent.mirrors().stream()
-                                .anyMatch(
-                                        mirror -> causes.location(mirror).server().equals(server)));
+                                .map(causes::location)
+                                .anyMatch(at ->
+                                        at.server().equals(server) && cluster.online(at.device())));
     }
 
     private String left() {

@@ -9,6 +9,7 @@ import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -164,10 +165,12 @@ public final class ClusterDiagnosis {
     private static final class Impact {
         private final Map<Urgency, List<String>> volumes = new TreeMap<>();
         private final Map<Urgency, Finding> examples = new TreeMap<>();
+        private final Map<Urgency, Set<String>> remedies = new TreeMap<>();
 
         void add(String volume, Finding finding) {
             volumes.computeIfAbsent(finding.urgency(), _ -> new ArrayList<>()).add(volume);
             examples.putIfAbsent(finding.urgency(), finding);
+            remedies.computeIfAbsent(finding.urgency(), _ -> new HashSet<>()).add(finding.todo());
         }
 
         Set<String> names() {
@@ -186,7 +189,7 @@ public final class ClusterDiagnosis {
                             .map(Finding::doing)
                             .distinct()
                             .collect(Collectors.joining(" ")),
-                    worst.todo(),
+                    todo(worst),
                     worst.sinceMillis());
         }
 
@@ -199,7 +202,14 @@ public final class ClusterDiagnosis {
                             + " wait: too few copies are in sync",
                     example.why(),
                     example.doing(),
-                    example.todo());
+                    todo(example));
+        }
+
+        /** The advice for the first volume, which may not fit the others. */
+        private String todo(Finding first) {
+            return remedies.getOrDefault(first.urgency(), Set.of()).size() > 1
+                    ? first.todo() + " Then run this command again for the other volumes."
+                    : first.todo();
         }
 
         private static String phrase(Urgency urgency, List<String> names) {

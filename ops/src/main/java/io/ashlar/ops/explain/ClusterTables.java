@@ -164,6 +164,10 @@ public record ClusterTables(
         return Optional.ofNullable(servers.get(server)).filter(ServerRow::draining).isPresent();
     }
 
+    boolean draining(DeviceId device) {
+        return Optional.ofNullable(devices.get(device)).filter(DeviceRow::draining).isPresent();
+    }
+
     /** The devices of a server, in table order. */
     List<DeviceRow> devicesOf(ServerId server) {
         return devices.values().stream().filter(row -> row.server().equals(server)).toList();

@@ -46,11 +46,7 @@ public final class GroupDiagnosis {
                                         .formatted(name, peer.address()),
                                 "it " + says(peer),
                                 "The other metadata peers continue without it.",
-                                peer.role() == PeerState.Role.SILENT
-                                        ? "Check its machine, and restart the peer if it stays"
-                                                + " unresponsive."
-                                        : "Restart it. If its disk is lost, restart it with an"
-                                                + " empty --dir.")));
+                                remedy(peer))));
         return findings.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
@@ -97,7 +93,7 @@ public final class GroupDiagnosis {
                                 "metadata changes and failovers are not possible",
                                 failure,
                                 "Volumes with healthy mirrors keep serving I/O.",
-                                "Start the metadata peers that are down: the group needs a majority. If a majority is permanently lost, use 'ashlar metadata override'.")),
+                                "Start the metadata peers that are down: the group needs a majority. If a majority is permanently lost, see 'ashlar metadata override --help'.")),
                 "");
     }
 
@@ -108,6 +104,16 @@ public final class GroupDiagnosis {
             case REFUSING -> "does not accept the certificate: " + peer.says();
             case NEW -> "started with an empty disk and is catching up";
             case LEADER, FOLLOWER, BUSY -> peer.says();
+        };
+    }
+
+    private static String remedy(PeerState peer) {
+        return switch (peer.role()) {
+            case UNREACHABLE -> "Restart it. If its disk is lost, restart it with an empty --dir.";
+            case SILENT -> "Check its machine, and restart the peer if it stays unresponsive.";
+            case REFUSING ->
+                    "Give it and this machine valid certificates from the same certificate authority.";
+            case NEW, LEADER, FOLLOWER, BUSY -> "";
         };
     }
 

@@ -42,7 +42,8 @@ final class NvmeDiagnosis {
                             "NVMe hosts have no path",
                             down.isEmpty() ? "no server listens for NVMe" : reason(),
                             "Their I/O waits until their --ctrl-loss-tmo has passed.",
-                            "Start a server with --nvme. If its address is new, run 'nvme connect-all' on the hosts."));
+                            (down.isEmpty() ? "Start a server with --nvme." : restart())
+                                    + " If an address is new, run 'nvme connect-all' on the hosts."));
         }
         return Optional.of(
                 new Finding(
@@ -51,7 +52,12 @@ final class NvmeDiagnosis {
                                 .formatted(up.size(), up.size() + down.size()),
                         reason(),
                         "The hosts retry each path until their --ctrl-loss-tmo has passed.",
-                        "Run 'nvme connect-all' on hosts that lack a path to a live server."));
+                        restart()
+                                + " Run 'nvme connect-all' on hosts that lack a path to a live server."));
+    }
+
+    private String restart() {
+        return "Restart " + Count.list(down.stream().map(ServerRow::id).toList()) + ".";
     }
 
     private String reason() {

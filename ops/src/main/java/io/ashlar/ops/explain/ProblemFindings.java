@@ -49,6 +49,10 @@ final class ProblemFindings {
                     Problem.PEER_DOWN,
                     Urgency.DEGRADED);
 
+    /** The message of a failed schedule has only the cause. */
+    private static final String SCHEDULE_REMEDY =
+            "Remove that cause. This notice ends with the next scheduled snapshot; see 'ashlar snapshot schedules'.";
+
     private ProblemFindings() {}
 
     static List<Finding> ofServer(List<Problem> problems, ServerId server) {
@@ -89,7 +93,7 @@ final class ProblemFindings {
                                     "scheduled snapshots are failing",
                                     problem.message(),
                                     "The next snapshot is attempted at its scheduled time.",
-                                    "See 'ashlar snapshot schedules', or take a snapshot manually."));
+                                    SCHEDULE_REMEDY));
             case Problem.UNREADABLE ->
                     Optional.of(
                             new Finding(
@@ -107,6 +111,11 @@ final class ProblemFindings {
         Urgency urgency =
                 OF_SERVERS.getOrDefault(
                         problem.kind(), URGENT.getOrDefault(problem.kind(), Urgency.NOTICE));
-        return new Finding(urgency, problem.message(), "", "", "");
+        return new Finding(
+                urgency,
+                problem.message(),
+                "",
+                "",
+                problem.kind().equals(Problem.SCHEDULE) ? SCHEDULE_REMEDY : "");
     }
 }

@@ -83,7 +83,7 @@ public final class ServerDiagnosis {
                     .filter(device -> cluster.slow(device.id()))
                     .forEach(device ->
                             findings.add(
-                                    slow(server, device.path())
+                                    slow(server, device.id(), cluster)
                                             .since(
                                                     diagnosis.since(
                                                             new Cause.DeviceSlow(
@@ -102,18 +102,20 @@ public final class ServerDiagnosis {
                 cluster.largestUsers(device)
                         .orElse("the volumes with a mirror on it have used all its space"),
                 "Reads, trims and deletions still work. Writes resume when space is free.",
-                "Trim or delete volumes, or add a device or a server. The balancer then moves mirrors there; see 'ashlar balance' and 'ashlar mirror move'.");
+                "Delete snapshots, or trim or delete volumes. Or add a device or a server: the balancer then moves mirrors there, as 'ashlar balance' shows.");
     }
 
     /** The finding for a slow device, which applies to all volumes with a mirror on it. */
-    static Finding slow(ServerId server, String path) {
+    static Finding slow(ServerId server, DeviceId device, ClusterTables cluster) {
+        boolean empty = cluster.usage().getOrDefault(device, Usage.NONE).mirrors() == 0;
         return new Finding(
-                Urgency.DEGRADED,
-                "the device " + path + " of " + server + " is slow",
+                empty ? Urgency.NOTICE : Urgency.DEGRADED,
+                "the device " + cluster.path(device) + " of " + server + " is slow",
                 "its latency is far above the median of its class; 'ashlar events' has the figures",
-                "Reads use other mirrors where possible. Writes still wait for it.",
-                "Check its disk. To move its mirrors away, run 'ashlar device drain %s %s'."
-                        .formatted(server, path));
+                empty
+                        ? "It holds no mirrors."
+                        : "Reads use other mirrors where possible. Writes still wait for it.",
+                DeviceAdvice.slow(server, device, cluster));
     }
 
     private List<Finding> findings() {
@@ -147,7 +149,8 @@ public final class ServerDiagnosis {
                         "it is down and holds no mirrors",
                         why,
                         "No volume is affected.",
-                        "If it will not return, run 'ashlar server remove " + server + "'.")
+                        "Restart %s. If it will not return, run 'ashlar server remove %s'."
+                                .formatted(server, server))
                 : new Finding(
                         Urgency.DEGRADED,
                         Count.of(mirrors, "mirror") + " on it cannot be reached",
@@ -156,7 +159,7 @@ public final class ServerDiagnosis {
                                 + after()
                                 + " of downtime, its mirrors are rebuilt on other servers that have"
                                 + " space.",
-                        "Restart it. Only the blocks that changed are resynced.");
+                        "Restart " + server + ". Only the blocks that changed are resynced.");
     }
 
     /** Names an expired certificate as the cause in the finding for a server that is down. */
@@ -182,10 +185,10 @@ public final class ServerDiagnosis {
                 what,
                 server + " is in maintenance mode",
                 "Its mirrors are not rebuilt elsewhere. They catch up when it returns.",
-                "Start it, and run 'ashlar server maintenance exit " + server + "'.");
+                "Start %s, and run 'ashlar server maintenance exit %s'.".formatted(server, server));
     }
 
-    private static Finding drained(long mirrors) {
+    private Finding drained(long mirrors) {
         return new Finding(
                 Urgency.NOTICE,
                 "it is being drained; " + Count.of(mirrors, "mirror") + " left",
@@ -193,7 +196,10 @@ public final class ServerDiagnosis {
                 mirrors == 0
                         ? "It is empty and may be stopped."
                         : "Its mirrors and leases are moving to other servers.",
-                "");
+                mirrors == 0
+                        ? "Stop %s, and run 'ashlar server remove %s'. To keep it, run 'ashlar server undrain %s'."
+                                .formatted(server, server, server)
+                        : "");
     }
 
     private String after() {
@@ -220,9 +226,11 @@ public final class ServerDiagnosis {
                                 + Count.of(mirrors, "mirror")
                                 + " will be rebuilt on other devices that have space.",
                 mirrors == 0
-                        ? "Run 'ashlar device remove %s %s' to remove it from the cluster."
-                                .formatted(server, device.path())
-                        : "See the log of " + server + " for the cause.");
+                        ? "Run %s to remove it from the cluster."
+                                .formatted(
+                                        DeviceAdvice.command(
+                                                "remove", server, device.id(), cluster))
+                        : DeviceAdvice.failed(server, device.id(), cluster));
     }
 
     private long mirrors(DeviceRow device) {
@@ -258,13 +266,12 @@ public final class ServerDiagnosis {
         if (affected == 0 && stopping.isEmpty()) {
             return "It holds no mirrors and can be stopped safely.";
         }
-        String start = "If it failed now, " + Count.of(affected, "volume") + " would lose a mirror";
-        return stopping.isEmpty()
-                ? start + " but stay available."
-                : start
-                        + ", and "
-                        + Count.names(stopping, "volume")
-                        + " would stop until it returns.";
+        String losing = Count.of(affected, "volume") + " would lose a mirror";
+        if (stopping.isEmpty()) {
+            return "If it failed now, " + losing + " but stay available.";
+        }
+        return "If it failed now, %s%s would stop until it returns."
+                .formatted(affected == 0 ? "" : losing + ", and ", Count.names(stopping, "volume"));
     }
 
     /** Whether the volume's reads or writes depend on this server. */

@@ -85,13 +85,15 @@ final class VolumeCauses {
     private void examine(ExtentRow extent) {
         int wanted = view.volume().policy().mirrors();
         int usable = usableServers(extent);
+        boolean waits = waitsAfterPowerLoss(extent);
         if (usable == 0
+                && !waits
                 && extent.current().stream()
                         .anyMatch(mirror -> unusable.get(mirror) == VolumeFault.Kind.SUSPECT)) {
-            usable = 1; // the takeover continues with one, or a finding says what it waits for
+            usable = 1; // the takeover continues with one
         }
         Urgency urgency = urgency(usable, wanted);
-        if (usable > 0
+        if (condition.usable() > 0
                 && usable < minCopies()
                 && condition.fault(VolumeFault.Kind.TOO_FEW_COPIES).isPresent()) {
             addCause(new Cause.TooFewCopies(), Urgency.STOPPED);
@@ -101,6 +103,8 @@ final class VolumeCauses {
             // acknowledged writes. The other mirrors are less urgent.
             boolean awaited = usable > 0 || extent.inSync().contains(mirror);
             cause(extent, mirror)
+                    // The finding for the power loss covers these mirrors.
+                    .filter(cause -> !(waits && cause instanceof Cause.Suspect))
                     .ifPresent(cause ->
                             addCause(
                                     cause,
@@ -124,6 +128,13 @@ final class VolumeCauses {
         if (extent.mirrors().size() - extent.retiring().size() < wanted) {
             addCause(new Cause.NoPlace(), urgency);
         }
+    }
+
+    private boolean waitsAfterPowerLoss(ExtentRow extent) {
+        return condition
+                .fault(VolumeFault.Kind.POWER_LOSS)
+                .filter(fault -> extent.inSync().stream().anyMatch(fault.mirrors()::contains))
+                .isPresent();
     }
 
     private int minCopies() {

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.query;
 
+import io.ashlar.common.config.ShellWord;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
@@ -150,8 +151,17 @@ public final class Problems {
         return new Problem(
                 Problem.SLOW_DEVICE,
                 device.server().name(),
-                "device %s of server '%s' is much slower than the others of its class, and delays writes; check its disk, or move its mirrors with 'ashlar device drain %s %s'"
-                        .formatted(device.path(), device.server(), device.server(), device.path()));
+                "device %s of server '%s' is much slower than the others of its class, and %s"
+                        .formatted(
+                                device.path(),
+                                device.server(),
+                                device.draining()
+                                        ? "is being drained; when it is empty, replace its disk, and restart "
+                                                + device.server()
+                                        : "delays writes; check its disk, or move its mirrors with 'ashlar device drain %s %s'"
+                                                .formatted(
+                                                        device.server(),
+                                                        ShellWord.of(device.path()))));
     }
 
     /**

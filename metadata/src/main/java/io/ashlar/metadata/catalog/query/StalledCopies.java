@@ -1,14 +1,22 @@
 package io.ashlar.metadata.catalog.query;
 
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.FlattenRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.catalog.rules.VolumeNames;
+import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ServerState;
+import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.StalledCopy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -39,8 +47,9 @@ final class StalledCopies {
                         ? tables.locations()
                                 .get(copy.target().get())
                                 .flatMap(at -> ofMirror(tables, name, at))
-                        : Optional.of(ofFlatten(name))
-                                .filter(_ -> FlattenRule.mustCopy(tables, volume));
+                        : Optional.of(volume)
+                                .filter(_ -> FlattenRule.mustCopy(tables, volume))
+                                .map(_ -> ofFlatten(tables, volume, name));
         return message.map(text -> new Problem(Problem.COPY_STALLED, name, text));
     }
 
@@ -59,8 +68,43 @@ final class StalledCopies {
                                 at.server()));
     }
 
-    private static String ofFlatten(String volume) {
-        return "the flatten of volume '%s' has not advanced for %d minutes, and is still retried: it needs a reachable parent and all its own mirrors in sync, so start the servers that 'ashlar server list' shows as down"
-                .formatted(volume, StalledCopy.LIMIT.toMinutes());
+    private static String ofFlatten(TablesView tables, VolumeRow volume, String name) {
+        List<String> steps =
+                extentsToFlatten(tables, volume).stream()
+                        .flatMap(id -> tables.extents().get(id).orElseThrow().mirrors().stream())
+                        .filter(mirror -> !Availability.isOnline(tables, mirror))
+                        .map(mirror -> stepToReach(tables, Views.device(tables, mirror)))
+                        .distinct()
+                        .sorted()
+                        .toList();
+        return "the flatten of volume '%s' has not advanced for %d minutes, and is still retried: it needs a reachable parent and all its own mirrors in sync, so %s"
+                .formatted(
+                        name,
+                        StalledCopy.LIMIT.toMinutes(),
+                        steps.isEmpty()
+                                ? "check the log of "
+                                        + volume.lease()
+                                                .holder()
+                                                .map(holder -> holder.server().name())
+                                                .orElse("each server with one of its mirrors")
+                                : String.join(", and ", steps));
+    }
+
+    /** Returns the extents of a clone and of its ancestors. */
+    private static List<ExtentId> extentsToFlatten(TablesView tables, VolumeRow volume) {
+        List<ExtentId> extents = new ArrayList<>(volume.extents());
+        Optional<Origin> parent = volume.origin();
+        while (parent.isPresent()) {
+            SnapshotRow snapshot = tables.snapshots().get(parent.get().key()).orElseThrow();
+            snapshot.cuts().forEach(cut -> extents.add(cut.extent()));
+            parent = snapshot.origin();
+        }
+        return extents;
+    }
+
+    private static String stepToReach(TablesView tables, DeviceRow device) {
+        return tables.servers().get(device.server()).orElseThrow().state() == ServerState.ALIVE
+                ? "repair or replace device %s of %s".formatted(device.path(), device.server())
+                : "restart " + device.server();
     }
 }

@@ -1,0 +1,51 @@
+package io.ashlar.ops.explain;
+
+import io.ashlar.common.config.ShellWord;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.ServerId;
+
+/**
+ * Says what an operator can do about a device. Each step leads to the next, until it is removed.
+ */
+final class DeviceAdvice {
+
+    private DeviceAdvice() {}
+
+    /** For a failed device that still has mirrors. */
+    static String failed(ServerId server, DeviceId device, ClusterTables cluster) {
+        if (!cluster.isReplaced(device)) {
+            return "Check the log of %s, repair or replace the disk, and restart %s."
+                    .formatted(server, server);
+        }
+        return cluster.draining(device)
+                ? ""
+                : "The disk has already been replaced. To rebuild its mirrors now, run %s."
+                        .formatted(command("drain", server, device, cluster));
+    }
+
+    static String slow(ServerId server, DeviceId device, ClusterTables cluster) {
+        return cluster.draining(device)
+                ? "When it is empty, replace its disk, and restart %s.".formatted(server)
+                : "Check its disk. To move its mirrors away, run %s."
+                        .formatted(command("drain", server, device, cluster));
+    }
+
+    /** For a working device whose drain has ended. */
+    static String drained(ServerId server, DeviceId device, ClusterTables cluster) {
+        return "Restart %s without it, and run %s. To keep it, run %s."
+                .formatted(
+                        server,
+                        command("remove", server, device, cluster),
+                        command("undrain", server, device, cluster));
+    }
+
+    /** Quotes a command. It names the device by its id if another device has the same path. */
+    static String command(String verb, ServerId server, DeviceId device, ClusterTables cluster) {
+        String path = cluster.path(device);
+        boolean shared =
+                cluster.devicesOf(server).stream()
+                        .anyMatch(other -> !other.id().equals(device) && other.path().equals(path));
+        return "'ashlar device %s %s %s'"
+                .formatted(verb, server, shared ? device : ShellWord.of(path));
+    }
+}
