@@ -1,0 +1,91 @@
+package io.ashlar.ops.api;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.DeviceChecks;
+import io.ashlar.metadata.model.ServerLoad;
+import io.ashlar.metadata.model.ServerReport;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests how the API shows the leader's model of health. */
+class HealthApiTest {
+
+    private static final long GIB = 1L << 30;
+
+    private final TestApi api;
+
+    HealthApiTest(@TempDir Path store) {
+        api = new TestApi(store);
+        for (int number = 1; number <= 3; number++) {
+            report(number, 500 * GIB);
+        }
+        api.admin.send("POST /v1/volumes {'name':'db','size':1048576}").expect(201);
+    }
+
+    @AfterEach
+    void stop() {
+        api.close();
+    }
+
+    private void report(int number, long freeBytes) {
+        DeviceId device = new DeviceId(new UUID(4, number));
+        ServerReport report =
+                new ServerReport(
+                                "1",
+                                List.of(),
+                                List.of(new ServerReport.DeviceSpace(device, GIB, freeBytes)))
+                        .withAbilities(ServerReport.ABILITIES)
+                        .withLoad(
+                                ServerLoad.NONE.withDeviceChecks(
+                                        new DeviceChecks(List.of(device), List.of(), List.of())));
+        api.cluster.ask(new Query.Heartbeat(new ServerId("server-" + number), number, report));
+    }
+
+    private JsonNode get(String path) {
+        return api.admin.send("GET /v1/" + path).expect(200);
+    }
+
+    @Test
+    void aFullDeviceIsNotHealthy() {
+        assertTrue(get("health").get("healthy").asBoolean());
+        assertEquals(2, get("volumes/db").at("/condition/toleratedFailures").asInt());
+        report(2, 0);
+        assertFalse(get("health").get("healthy").asBoolean());
+        assertEquals(1, get("health").get("volumesUnwritable").asInt());
+        assertEquals("no", get("volumes/db").at("/condition/writable").asText());
+        assertEquals("device-full", get("volumes").at("/items/0/condition/causes/0").asText());
+    }
+
+    @Test
+    void aServerThatHasNotReportedIsNotHealthy() {
+        ServerId server = new ServerId("server-2");
+        api.cluster.submit(new Command.ExpireServer(server, 2));
+        api.cluster.submit(
+                new Command.RegisterServer(
+                        server,
+                        new UUID(3, 2),
+                        20,
+                        "zone-2",
+                        new HostPort("127.0.0.1", 7002),
+                        new HostPort("127.0.0.1", 8002),
+                        List.of(
+                                new Command.OfferedDevice(
+                                        new DeviceId(new UUID(4, 2)), "/disk", 1L << 40))));
+        assertFalse(get("health").get("healthy").asBoolean());
+        assertEquals("[\"server-2\"]", get("health").get("serversUnknown").toString());
+        assertEquals("unknown", get("volumes/db").at("/condition/writable").asText());
+    }
+}

@@ -1,0 +1,209 @@
+package io.ashlar.ops.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.config.Period;
+import io.ashlar.common.config.ShellWord;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.BackupTask;
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.VolumeFault;
+import io.ashlar.metadata.raft.PeerState;
+import io.ashlar.ops.backup.Backups;
+import io.ashlar.ops.backup.SampleBackups;
+import io.ashlar.ops.explain.Overview;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Carries out the advice for schedules and metadata peers, and checks that no kind is left out. */
+class ClusterRemediesTest extends Remedies {
+
+    /** The kinds whose remedy another test carries out, as {@code module/class#method}. */
+    private static final Map<String, String> ELSEWHERE =
+            Map.of(
+                    Problem.CERTIFICATE_EXPIRING,
+                    "ops/cli/WarningsCliTest#aSharedAuthorityIsOneProblemUntilEachDaemonHasReloaded",
+                    Problem.CERTIFICATE_EXPIRED,
+                    "ops/cli/WarningsCliTest#anExpiredCertificateIsTheCauseOfAServerThatIsDown",
+                    Problem.TOKEN_EXPIRING,
+                    "ops/cli/WarningsCliTest#theAdviceReplacesAnExpiringTokenWithAnEqualOne",
+                    Problem.DEVICE_FILLING,
+                    "ops/cli/WarningsCliTest#freeingTheAdvisedSpaceEndsTheWarningOfAFillingDevice",
+                    // Only the commands that change the metadata group print this kind.
+                    Problem.PEERS,
+                    "metadata/raft/StrengthTest#tellsWhatOneMoreLossWouldDo",
+                    Problem.NO_SPARE_CAPACITY,
+                    "metadata/catalog/SpareCapacityTest#theAdvisedDeviceEndsTheWarning");
+
+    @Test
+    void everyKindOfFindingHasATest() throws ReflectiveOperationException, IOException {
+        Set<String> missing = new TreeSet<>();
+        Stream.of(Class.forName("io.ashlar.ops.explain.Cause").getPermittedSubclasses())
+                .forEach(cause -> missing.add(cause.getSimpleName()));
+        Stream.of(VolumeFault.Kind.values()).forEach(kind -> missing.add(kind.name()));
+        for (Field constant : Problem.class.getFields()) {
+            if (constant.get(null) instanceof String kind) {
+                missing.add(kind);
+            }
+        }
+        Stream.of(VolumeRemediesTest.class, ServerRemediesTest.class, ClusterRemediesTest.class)
+                .flatMap(tests -> Stream.of(tests.getDeclaredMethods()))
+                .flatMap(test -> Stream.ofNullable(test.getAnnotation(Covers.class)))
+                .flatMap(covers ->
+                        Stream.<Object[]>of(covers.causes(), covers.faults(), covers.problems())
+                                .flatMap(Stream::of))
+                .forEach(kind -> missing.remove(kind.toString()));
+        for (Map.Entry<String, String> test : ELSEWHERE.entrySet()) {
+            String[] name = test.getValue().split("#", 2);
+            Path file =
+                    Path.of(
+                            "..",
+                            name[0].split("/", 2)[0],
+                            "src/test/java/io/ashlar",
+                            name[0] + ".java");
+            assertTrue(Files.readString(file).contains("void " + name[1] + "("), test::toString);
+            missing.remove(test.getKey());
+        }
+        assertEquals(Set.of(), missing);
+    }
+
+    @Test
+    @Covers(problems = {Problem.NO_RUNNER, Problem.BACKUP})
+    void aRunnerIsStartedAndFailedBackupsAreRetried() {
+        for (String name : List.of("a", "b", "c")) {
+            create(name, 3);
+            site.accept(
+                    new Command.SetJob(
+                            List.of(name),
+                            new Recurrence(Period.parse("1h"), 0),
+                            new BackupTask("/backups", "", BackupTask.Keep.ALL),
+                            site.now()));
+        }
+        finding("explain", "no runner is alive")
+                .perform(
+                        "Start 'ashlar runner'",
+                        _ -> site.accept(new Command.RegisterRunner(1, "r1")))
+                .assertGone();
+
+        site.catalog.tables().jobs().rows().forEach(job -> runJob(job.id(), "the store is full"));
+        site.afterCommand =
+                command -> {
+                    if (command instanceof Command.RequestJob(long job, long _)) {
+                        runJob(job, "");
+                    }
+                };
+        finding("explain a", "the store is full").run("backup run").assertGone();
+        finding("explain", "the store is full").commands("backup run").forEach(this::ashlar);
+        assertHealthy();
+    }
+
+    @Test
+    void theHoldOfAStoppedRestoreIsReleased(@TempDir Path directory) throws IOException {
+        Path store = Files.createDirectory(directory.resolve("ann's $backups"));
+        try (Backups backups = SampleBackups.create(store, "monday", "tuesday")) {
+            backups.hold(backups.find("db", Optional.of("monday")), new UUID(7, 7), "a restore")
+                    .close();
+        }
+        String delete = "backup delete db@monday --yes --store " + ShellWord.of(store.toString());
+        Matcher advice = Pattern.compile("run 'ashlar (.*)'").matcher(ashlar(1, delete));
+        assertTrue(advice.find());
+        ashlar(advice.group(1));
+        ashlar(delete);
+    }
+
+    private void runJob(long job, String failure) {
+        site.pass(Duration.ofSeconds(1));
+        long epoch = site.catalog.tables().jobs().get(job).orElseThrow().state().epoch();
+        site.accept(new Command.StartJob(job, epoch, 1, site.now()));
+        site.settle();
+        site.accept(new Command.EndJob(job, epoch + 1, failure.isEmpty(), failure));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"explain", "explain db"})
+    @Covers(problems = Problem.SCHEDULE)
+    void aSnapshotScheduleRecoversOnceItsCauseIsRemoved(String line) {
+        create("db", 3);
+        site.accept(new Command.SetSchedule(List.of("db"), Period.parse("1h"), 0, 5));
+        site.submit(
+                new Command.PlanSnapshots(
+                        UUID.randomUUID(),
+                        IntStream.range(0, 250)
+                                .mapToObj(i -> new Command.WantedSnapshot("db", "s" + i))
+                                .toList(),
+                        0));
+        fireSchedule();
+        Advice advice =
+                finding(line, "was not taken")
+                        .perform("Remove that cause", _ -> ashlar("snapshot delete db@s0"));
+        advice.perform("next scheduled snapshot", _ -> fireSchedule()).assertGone();
+    }
+
+    private void fireSchedule() {
+        site.pass(Duration.ofHours(1));
+        site.submit(
+                new Command.FireSchedule(
+                        site.catalog.tables().schedules().rows().getFirst().id(),
+                        site.now(),
+                        site.now()));
+    }
+
+    @Test
+    @Covers(problems = Problem.PEER_DOWN)
+    void aMetadataPeerIsStartedAgain() {
+        site.peers.addAll(List.of("m2@127.0.0.1:2", "m3@127.0.0.1:3"));
+        site.peersDown.add("m2@127.0.0.1:2");
+        finding("explain", "does not answer the leader")
+                .perform("metadata peer (\\S+) .*start it again", site.peersDown::remove);
+        assertHealthy();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "UNREACHABLE, Restart it",
+        "SILENT, restart the peer",
+        "REFUSING, same certificate authority",
+        "NEW, ''"
+    })
+    void theAdviceForAMetadataPeerFitsItsState(PeerState.Role role, String advice) {
+        HostPort address = HostPort.parse("127.0.0.1:1");
+        String todo =
+                Overview.ask(site, () -> List.of(new PeerState(address, role, 0, "")))
+                        .troubles()
+                        .getFirst()
+                        .findings()
+                        .getFirst()
+                        .todo();
+        assertTrue(advice.isEmpty() ? todo.isEmpty() : todo.contains(advice), todo);
+        assertEquals(
+                List.of(),
+                Overview.ask(
+                                site,
+                                () ->
+                                        List.of(
+                                                new PeerState(
+                                                        address, PeerState.Role.FOLLOWER, 0, "")))
+                        .troubles());
+    }
+}

@@ -1,0 +1,138 @@
+package io.ashlar.ops.cli;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.crypt.MasterId;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.DeviceChecks;
+import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.ServerLoad;
+import io.ashlar.metadata.model.ServerReport;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+
+/** The state of one server of a {@link FakeSite}, and what it reports. */
+final class FakeServer {
+
+    static final long CAPACITY = 100L << 30;
+
+    /** One device. */
+    static final class Disk {
+        final DeviceId id = new DeviceId(UUID.randomUUID());
+        final String path;
+        boolean hung;
+
+        Disk(String path) {
+            this.path = path;
+        }
+    }
+
+    final ServerId id;
+    final List<Disk> disks = new ArrayList<>();
+    final Set<MasterId> keys = new HashSet<>();
+    final Set<MirrorId> suspects = new HashSet<>();
+    private final UUID identity = UUID.randomUUID();
+    HostPort address;
+    long nonce;
+    boolean up;
+    boolean firewalled;
+    boolean nvme;
+
+    /** Whether it runs a version that reports no device checks. */
+    boolean outdated;
+
+    /** What it reports about its copies. */
+    ServerLoad copies = ServerLoad.NONE;
+
+    FakeServer(ServerId id, HostPort address) {
+        this.id = id;
+        this.address = address;
+        addDisk();
+    }
+
+    /** Adds a disk for the next start. Its path must be quoted in a shell. */
+    void addDisk() {
+        disks.add(new Disk("/mnt/%s's disk $%d".formatted(id, disks.size())));
+    }
+
+    Disk disk() {
+        return disks.getFirst();
+    }
+
+    Holder process() {
+        return new Holder(id, nonce);
+    }
+
+    Command registration() {
+        return new Command.RegisterServer(
+                id,
+                identity,
+                nonce,
+                "zone-" + id,
+                address,
+                address,
+                disks.stream()
+                        .map(disk -> new Command.OfferedDevice(disk.id, disk.path, CAPACITY))
+                        .toList());
+    }
+
+    Query.Heartbeat heartbeat(Collection<FakeServer> all, Map<LocationRow, Long> mirrors) {
+        List<ServerReport.DeviceSpace> space = new ArrayList<>();
+        for (Disk disk : disks) {
+            long used =
+                    mirrors.entrySet().stream()
+                            .filter(mirror -> mirror.getKey().device().equals(disk.id))
+                            .mapToLong(Map.Entry::getValue)
+                            .sum();
+            space.add(new ServerReport.DeviceSpace(disk.id, used, Math.max(0, CAPACITY - used)));
+        }
+        ServerLoad load =
+                copies.withMirrors(
+                        mirrors.entrySet().stream()
+                                .map(mirror ->
+                                        new ServerLoad.MirrorSize(
+                                                mirror.getKey().mirror(), mirror.getValue()))
+                                .toList());
+        DeviceChecks checks =
+                new DeviceChecks(
+                        devices(),
+                        disks.stream().filter(disk -> disk.hung).map(disk -> disk.id).toList(),
+                        suspects.stream()
+                                .sorted(Comparator.comparingLong(MirrorId::value))
+                                .toList());
+        List<ServerReport.Unreached> unreached =
+                all.stream()
+                        .filter(other -> other.firewalled && !firewalled)
+                        .map(other ->
+                                new ServerReport.Unreached(
+                                        other.id, other.nonce, Duration.ofMinutes(1), "timed out"))
+                        .toList();
+        return new Query.Heartbeat(
+                id,
+                nonce,
+                new ServerReport(
+                        "1",
+                        unreached,
+                        space,
+                        List.of(),
+                        List.of(),
+                        ServerReport.ABILITIES,
+                        keys,
+                        outdated ? load : load.withDeviceChecks(checks)));
+    }
+
+    List<DeviceId> devices() {
+        return disks.stream().map(disk -> disk.id).toList();
+    }
+}

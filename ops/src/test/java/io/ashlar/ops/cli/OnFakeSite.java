@@ -1,0 +1,111 @@
+package io.ashlar.ops.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ashlar.common.crypt.MasterId;
+import io.ashlar.common.crypt.WrappedKey;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.ops.cli.session.Session;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import picocli.CommandLine;
+
+/** Runs commands against a {@link FakeSite} with three servers. */
+abstract class OnFakeSite {
+
+    static final long GIB = 1L << 30;
+    static final MasterId MASTER = new MasterId("2026", "0123456789abcdef");
+
+    final FakeSite site = new FakeSite(3);
+
+    @AfterEach
+    void releasePorts() throws IOException {
+        site.releasePorts();
+    }
+
+    /** Runs a command line that must end with this code, and returns its output and errors. */
+    String ashlar(int code, String line) {
+        StringWriter printed = new StringWriter();
+        String[] words = words(line);
+        int actual = Ashlar.execute(commandLine(printed, words), words);
+
+        assertEquals(code, actual, () -> line + ": " + printed);
+        return printed.toString();
+    }
+
+    String ashlar(String line) {
+        return ashlar(0, line);
+    }
+
+    JsonNode json(int code, String line) throws IOException {
+        return new ObjectMapper().readTree(ashlar(code, line + " -o json"));
+    }
+
+    CommandLine commandLine(StringWriter printed, String... words) {
+        PrintWriter both = new PrintWriter(printed, true);
+        return Ashlar.commandLine(
+                (_, _) -> site,
+                Map.of(Session.GROUP_VARIABLE, site.address.toString()),
+                both,
+                both,
+                words);
+    }
+
+    /** Splits a line as a shell does, and fails if a shell would expand any of it. */
+    static String[] words(String line) {
+        assertTrue(line.matches("(\\\\.|[\\w @%+=:,./~-])*"), () -> "not safe in a shell: " + line);
+        return Pattern.compile("(\\\\.|[^ ])+")
+                .matcher(line)
+                .results()
+                .map(word -> word.group().replaceAll("\\\\(.)", "$1"))
+                .toArray(String[]::new);
+    }
+
+    static void assertContains(String text, String... parts) {
+        for (String part : parts) {
+            assertTrue(text.contains(part), () -> "no '" + part + "' in:\n" + text);
+        }
+    }
+
+    void create(String name, int mirrors) {
+        ashlar("volume create %s --size 1GiB --mirrors %d".formatted(name, mirrors));
+    }
+
+    void createEncrypted(String name, int mirrors) {
+        site.changeAll(server -> server.keys.add(MASTER));
+        WrappedKey key = new WrappedKey(UUID.randomUUID(), MASTER, "c2VhbGVk");
+        site.submit(
+                new Command.CreateVolume(
+                        UUID.randomUUID(),
+                        name,
+                        GIB,
+                        0,
+                        new VolumePolicy(mirrors, 1).withKey(Optional.of(key))));
+    }
+
+    /** Creates a clone with one mirror, on a server that has no mirror of its parent. */
+    void cloneElsewhere(String parent, String clone) {
+        ashlar("snapshot create %s@s".formatted(parent));
+        ashlar("snapshot clone %s@s %s --mirrors 1".formatted(parent, clone));
+        assertFalse(site.view(parent).servers().containsKey(new ServerId(site.holder(clone, 0))));
+    }
+
+    /** All servers lose power, and all but server-3 return. */
+    void loseTheSite() {
+        site.cutPower("server-1", "server-2", "server-3");
+        site.start("server-1");
+        site.start("server-2");
+    }
+}

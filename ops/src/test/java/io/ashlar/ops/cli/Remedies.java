@@ -1,0 +1,146 @@
+package io.ashlar.ops.cli;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.VolumeFault;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.explain.Conditions;
+import java.io.StringWriter;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.TestInfo;
+
+/** Finds advice in the output of commands, and carries it out. */
+abstract class Remedies extends OnFakeSite {
+
+    /** The kinds of findings whose remedy a test carries out. */
+    @Retention(RetentionPolicy.RUNTIME)
+    @interface Covers {
+        /** Simple names of the records in {@code Cause}. */
+        String[] causes() default {};
+
+        VolumeFault.Kind[] faults() default {};
+
+        String[] problems() default {};
+    }
+
+    static final String RESTART = "(?:[Rr]estart|Start|[Bb]ring back) (server-\\d)";
+
+    private static final Pattern COMMAND = Pattern.compile("'ashlar ((?:\\\\.|[^'\\\\])+)'");
+
+    /** The kinds of the faults and problems that existed while a finding was printed. */
+    private final Set<Object> seen = new HashSet<>();
+
+    @AfterEach
+    void theTestHasProducedWhatItCovers(TestInfo test) {
+        Covers covers = test.getTestMethod().orElseThrow().getAnnotation(Covers.class);
+        if (covers != null) {
+            assertTrue(
+                    seen.containsAll(List.of(covers.faults()))
+                            && seen.containsAll(List.of(covers.problems())),
+                    seen::toString);
+        }
+    }
+
+    /** Returns the finding or warning with this phrase that a command prints. */
+    Advice finding(String line, String phrase) {
+        ((Answer.Status) site.ask(new Query.ShowStatus()))
+                .problems()
+                .forEach(problem -> seen.add(problem.kind()));
+        ((Answer.Balance) site.ask(new Query.ShowBalance(false)))
+                .problems()
+                .forEach(problem -> seen.add(problem.kind()));
+        Conditions.of(
+                        site,
+                        site.catalog.tables().volumes().rows().stream().map(VolumeRow::id).toList())
+                .values()
+                .forEach(condition -> condition.faults().forEach(fault -> seen.add(fault.kind())));
+        String printed = ashlar(line);
+        COMMAND.matcher(printed).results().forEach(command -> assertComplete(command.group(1)));
+        return new Advice(
+                line,
+                phrase,
+                Stream.of(printed.split("\n(?!    )"))
+                        .filter(text -> text.contains(phrase))
+                        .findFirst()
+                        .orElseThrow(
+                                () -> new AssertionError("no '" + phrase + "' in:\n" + printed)));
+    }
+
+    private void assertComplete(String command) {
+        assertFalse(command.matches(".*\\b[A-Z]{2,}\\b.*"), () -> "a placeholder in: " + command);
+        String[] words = words(command);
+        assertDoesNotThrow(() -> commandLine(new StringWriter(), words).parseArgs(words), command);
+    }
+
+    void assertHealthy() {
+        assertContains(ashlar("explain"), "the cluster is healthy");
+    }
+
+    /** One printed finding. */
+    final class Advice {
+        private final String line;
+        private final String phrase;
+        final String text;
+
+        private Advice(String line, String phrase, String text) {
+            this.line = line;
+            this.phrase = phrase;
+            this.text = text;
+        }
+
+        /** Returns the first quoted command that begins with these words. */
+        String command(String start) {
+            return commands(start).getFirst();
+        }
+
+        List<String> commands(String start) {
+            List<String> found =
+                    COMMAND.matcher(text)
+                            .results()
+                            .map(command -> command.group(1))
+                            .filter(command -> command.startsWith(start))
+                            .toList();
+            assertFalse(found.isEmpty(), () -> "no command '" + start + "' in:\n" + text);
+            return found;
+        }
+
+        Advice run(String start) {
+            ashlar(command(start));
+            return this;
+        }
+
+        /** Does a physical step for each match of the pattern, whose last group is its subject. */
+        Advice perform(String pattern, Consumer<String> step) {
+            List<MatchResult> found = Pattern.compile(pattern).matcher(text).results().toList();
+            assertFalse(found.isEmpty(), () -> "no '" + pattern + "' in:\n" + text);
+            found.forEach(match -> step.accept(match.group(match.groupCount())));
+            return this;
+        }
+
+        /** Checks that the finding asks for nothing, and lets the cluster work. */
+        Advice await() {
+            assertFalse(text.contains("to do"), text);
+            site.coordinator.paused = false;
+            site.settle();
+            return this;
+        }
+
+        void assertGone() {
+            String printed = ashlar(line);
+            assertFalse(printed.contains(phrase), printed);
+        }
+    }
+}

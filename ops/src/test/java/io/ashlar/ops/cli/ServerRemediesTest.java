@@ -1,0 +1,218 @@
+package io.ashlar.ops.cli;
+
+import static io.ashlar.metadata.model.VolumeFault.Kind.CUT_OFF;
+import static io.ashlar.metadata.model.VolumeFault.Kind.DEVICE_FULL;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ServerRow;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Carries out the advice for servers, devices and their space. */
+class ServerRemediesTest extends Remedies {
+
+    private static final String REPLACE = "[Rr]eplace (?:the|its) disk, and restart (server-\\d)";
+
+    @ParameterizedTest
+    @ValueSource(strings = {"explain", "explain db", "explain server-2"})
+    @Covers(causes = "ServerGone", problems = Problem.DEGRADED)
+    void aServerThatIsDownIsRestarted(String line) {
+        create("db", 3);
+        site.stop("server-2");
+        site.write("db", GIB);
+        finding(line, "sends no heartbeats").perform(RESTART, site::start).assertGone();
+        assertHealthy();
+    }
+
+    @Test
+    void aLostServerIsReplacedAndRemoved() {
+        create("db", 3);
+        site.stop("server-2");
+        site.pass(Duration.ofMinutes(11));
+        Advice advice =
+                finding("explain db", "is unreachable")
+                        .perform("permanently lost, add a server", _ -> site.addServer());
+        site.pass(Duration.ofMinutes(1));
+        advice.assertGone();
+        finding("explain", "holds no mirrors").run("server remove").assertGone();
+        assertHealthy();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"explain", "explain server-2"})
+    @Covers(causes = "DeviceFailed")
+    void aFailedDiskIsReplacedDrainedAndRemoved(String line) {
+        create("db", 3);
+        site.failDisk("server-2");
+        finding(line, "has failed").perform(REPLACE, site::replaceDisk);
+        Advice replaced = finding(line, "has already been replaced");
+        assertFalse(replaced.text.contains("cannot be rebuilt"), replaced.text);
+        replaced.run("device drain").assertGone();
+        finding(line, "has failed").run("device remove").assertGone();
+        assertHealthy();
+    }
+
+    @Test
+    @Covers(causes = "DeviceSlow", problems = Problem.SLOW_DEVICE)
+    void aSlowDeviceIsDrainedReplacedAndRemoved() {
+        create("db", 3);
+        site.addServer();
+        site.accept(new Command.SetDeviceSlow(site.server("server-2").disk().id, true, "200 ms"));
+        Advice warning = finding("status", "much slower");
+        Advice slow = finding("explain db", "is slow");
+        assertEquals(slow.command("device drain"), warning.command("device drain"));
+        slow.run("device drain");
+        site.pass(Duration.ofMinutes(1));
+        slow.assertGone();
+        assertFalse(ashlar("status").contains("device drain"));
+        finding("explain", "is slow").perform(REPLACE, site::replaceDisk).assertGone();
+        warning.assertGone();
+        finding("explain", "has failed").run("device remove");
+        assertHealthy();
+    }
+
+    @Test
+    @Covers(causes = "CutOff", faults = CUT_OFF, problems = Problem.UNREACHABLE)
+    void theFirewallOfACutOffServerIsOpened() {
+        create("db", 3);
+        site.change("server-2", server -> server.firewalled = true);
+        finding("explain db", "cannot reach server-2")
+                .perform(
+                        "the firewall and the certificate of (server-\\d)",
+                        name -> site.change(name, server -> server.firewalled = false));
+        assertHealthy();
+    }
+
+    @Test
+    @Covers(problems = Problem.KEY_MISSING)
+    void aServerGetsTheKeyThatItLacks() {
+        createEncrypted("secret", 3);
+        site.change("server-2", server -> server.keys.clear());
+        finding("explain server-2", "lacks master key")
+                .perform(
+                        "server '(.*)' lacks master key '2026'.*add the key",
+                        name -> site.change(name, server -> server.keys.add(MASTER)));
+        assertHealthy();
+    }
+
+    @Test
+    @Covers(problems = {Problem.MAINTENANCE, Problem.MAINTENANCE_EXPIRED})
+    void maintenanceModeIsEnded() {
+        create("db", 3);
+        ashlar("server maintenance enter server-2");
+        site.stop("server-2");
+        finding("explain db", "is in maintenance mode")
+                .perform(RESTART, site::start)
+                .run("server maintenance exit")
+                .assertGone();
+
+        ashlar("server maintenance enter server-2");
+        finding("status", "is in maintenance mode").run("server maintenance exit").assertGone();
+
+        ashlar("server maintenance enter server-2");
+        ServerRow row = site.catalog.tables().servers().get(new ServerId("server-2")).orElseThrow();
+        site.accept(
+                new Command.ExpireMaintenance(
+                        row.id(), row.maintenance().orElseThrow().untilMillis()));
+        finding("explain", "expired at").run("server maintenance exit");
+        assertHealthy();
+    }
+
+    @Test
+    @Covers(problems = Problem.STUCK)
+    void aServerDrainThatCannotEndIsCancelledOrGetsAServer() {
+        create("db", 3);
+        ashlar("server drain server-2");
+        finding("explain", "cannot be drained").run("server undrain").assertGone();
+
+        ashlar("server drain server-2");
+        finding("status", "cannot be drained")
+                .perform("add a server", _ -> site.addServer())
+                .assertGone();
+        site.pass(Duration.ofMinutes(1));
+        finding("explain", "0 mirrors left")
+                .perform("Stop (server-\\d)", site::stop)
+                .run("server remove");
+        assertHealthy();
+    }
+
+    @Test
+    @Covers(problems = Problem.DEVICE_STUCK)
+    void aDeviceDrainThatCannotEndIsCancelledOrGetsADevice() {
+        create("db", 3);
+        FakeServer server = site.server("server-2");
+        Command drain = new Command.DrainDevice(server.id, server.disk().id, true);
+        server.addDisk();
+        site.start("server-2");
+        site.accept(drain);
+        site.accept(new Command.ReportDevice(server.id, server.disks.getLast().id, true));
+        finding("explain", "cannot be drained").run("device undrain").assertGone();
+
+        site.start("server-2");
+        site.accept(drain);
+        site.pass(Duration.ofMinutes(1));
+        finding("explain", "0 mirrors left")
+                .perform(
+                        "Restart (server-\\d) without it",
+                        name -> {
+                            site.server(name).disks.removeFirst();
+                            site.start(name);
+                        })
+                .run("device remove");
+        assertHealthy();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"status", "explain", "explain db"})
+    @Covers(causes = "DeviceFull", faults = DEVICE_FULL, problems = Problem.DEVICE_FULL)
+    void theLargestUserOfAFullDeviceIsDeleted(String line) {
+        create("db", 3);
+        create("big", 1);
+        site.write("big", FakeServer.CAPACITY);
+        finding(line, "is full").run("volume delete big").assertGone();
+        assertHealthy();
+    }
+
+    @Test
+    void aDeviceIsAddedForAFullOne() {
+        ashlar("volume create a --size 40GiB");
+        ashlar("volume create b --size 40GiB");
+        site.write("a", FakeServer.CAPACITY / 2 / site.view("a").extents().size());
+        site.write("b", FakeServer.CAPACITY / 2 / site.view("b").extents().size());
+        Advice advice =
+                finding("explain server-1", "is full")
+                        .perform(
+                                "[Aa]dd a device",
+                                _ -> {
+                                    site.server("server-1").addDisk();
+                                    site.start("server-1");
+                                });
+        for (int minute = 0; minute < 10; minute++) {
+            site.pass(Duration.ofMinutes(1));
+        }
+        advice.assertGone();
+    }
+
+    @Test
+    @Covers(problems = Problem.WAITS_FOR_SPACE)
+    void aRepairGetsSpace() {
+        create("db", 2);
+        create("big", 1);
+        site.write("db", GIB);
+        site.write("big", FakeServer.CAPACITY - GIB);
+        site.stop(site.holder("db", 0));
+        site.pass(Duration.ofMinutes(11));
+        Advice advice =
+                finding("explain db", "a copy waits for space")
+                        .perform("Add a server", _ -> site.addServer());
+        site.pass(Duration.ofMinutes(1));
+        advice.assertGone();
+        assertContains(ashlar("explain db"), "volume db: healthy");
+    }
+}
