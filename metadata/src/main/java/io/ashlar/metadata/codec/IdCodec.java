@@ -14,9 +14,11 @@ import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.proto.Rows;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 
 /** Encodes and decodes ids and other small values that rows, events and requests share. */
 final class IdCodec {
@@ -51,7 +53,22 @@ final class IdCodec {
     }
 
     static List<MirrorId> mirrorIds(List<Long> values) {
-        return values.stream().map(MirrorId::new).toList();
+        return each(values, MirrorId::new);
+    }
+
+    /**
+     * Converts a list of a row. Most are empty or short, so a stream would cost more than the
+     * conversion.
+     */
+    static <P, V> List<V> each(List<P> values, Function<P, V> convert) {
+        if (values.isEmpty()) {
+            return List.of();
+        }
+        List<V> converted = new ArrayList<>(values.size());
+        for (P value : values) {
+            converted.add(convert.apply(value));
+        }
+        return List.copyOf(converted);
     }
 
     static Rows.Address address(HostPort value) {

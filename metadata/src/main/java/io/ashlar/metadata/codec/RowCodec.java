@@ -75,7 +75,7 @@ public final class RowCodec {
                 p.getName(),
                 p.getSizeBytes(),
                 p.getExtentBytes(),
-                p.getExtentsList().stream().map(ExtentId::new).toList(),
+                IdCodec.each(p.getExtentsList(), ExtentId::new),
                 IdCodec.policy(p.getPolicy()),
                 IdCodec.lease(p.getLease()),
                 p.getGrownIn(),
@@ -104,14 +104,14 @@ public final class RowCodec {
     static Publications decode(Rows.Publications p) {
         return new Publications(
                 p.getChanges(),
-                p.getRowsList().stream()
-                        .map(row ->
+                IdCodec.each(
+                        p.getRowsList(),
+                        row ->
                                 new Publications.Publication(
                                         row.getNumber(),
                                         row.getNode(),
                                         row.getReadOnly(),
-                                        row.getShared()))
-                        .toList());
+                                        row.getShared())));
     }
 
     private static Rows.Origin encode(Origin origin) {
@@ -161,7 +161,7 @@ public final class RowCodec {
     }
 
     private static List<EpochStart> epochStarts(List<Rows.EpochStart> starts) {
-        return starts.stream().map(p -> new EpochStart(p.getEpoch(), p.getFirstSeq())).toList();
+        return IdCodec.each(starts, p -> new EpochStart(p.getEpoch(), p.getFirstSeq()));
     }
 
     /** Converts from protobuf. */
@@ -178,7 +178,7 @@ public final class RowCodec {
                 p.getLossesTold(),
                 IdCodec.mirrorIds(p.getRetiringList()),
                 p.getPlanVersion(),
-                p.getOverridesList().stream().map(RowCodec::decode).toList(),
+                IdCodec.each(p.getOverridesList(), RowCodec::decode),
                 RollbackCodec.decode(p.getFlushed()),
                 IdCodec.mirrorIds(p.getRolledBackList()),
                 new LossHistory(p.getLossesRecorded(), epochStarts(p.getLossStartsList())),
@@ -318,9 +318,8 @@ public final class RowCodec {
     }
 
     static List<ExtentCut> places(List<Rows.ExtentCut> cuts) {
-        return cuts.stream()
-                .map(p -> new ExtentCut(new ExtentId(p.getExtent()), p.getEpoch(), p.getSeq()))
-                .toList();
+        return IdCodec.each(
+                cuts, p -> new ExtentCut(new ExtentId(p.getExtent()), p.getEpoch(), p.getSeq()));
     }
 
     /** Converts to protobuf. */

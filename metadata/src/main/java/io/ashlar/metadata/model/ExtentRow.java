@@ -77,7 +77,10 @@ public record ExtentRow(
         history = List.copyOf(history);
         retiring = List.copyOf(retiring);
         overrides = List.copyOf(overrides);
-        rolledBack = rolledBack.stream().filter(inSync::contains).toList();
+        rolledBack =
+                rolledBack.isEmpty()
+                        ? List.of()
+                        : rolledBack.stream().filter(inSync::contains).toList();
         if (move.isPresent() && !move.get().continuesWith(mirrors, retiring)) {
             move = Optional.empty();
         }

@@ -28,12 +28,14 @@ public final class VolumeSpace {
     private final List<SnapshotRow> snapshots;
     private final List<Part> parts;
     private final boolean known;
+    private final long used;
 
     VolumeSpace(VolumeRow row, List<SnapshotRow> snapshots, List<Part> parts, boolean known) {
         this.row = row;
         this.snapshots = snapshots;
         this.parts = parts;
         this.known = known;
+        this.used = used(!row.deleted(), _ -> true);
     }
 
     public VolumeRow row() {
@@ -66,7 +68,7 @@ public final class VolumeSpace {
 
     /** Returns what the mirrors store. */
     public long used() {
-        return used(!row.deleted(), _ -> true);
+        return used;
     }
 
     /**
