@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
  */
 final class SpaceMetrics {
 
-    static final int MAX_PREFIXES = 100;
-    static final int MAX_VOLUMES = 20;
+    private static final int MAX_PREFIXES = 100;
+    private static final int MAX_VOLUMES = 20;
 
     /** A sample reads all volumes, so it is followed by a pause that is this many times as long. */
     private static final int PAUSE_FACTOR = 100;
@@ -92,7 +92,7 @@ final class SpaceMetrics {
             row.bytes()
                     .ifPresent(bytes ->
                             byClass.put(
-                                    row.name().isEmpty() ? "-" : row.name(),
+                                    label(row.name()),
                                     new ClassSample(
                                             bytes.usable(),
                                             bytes.used(),
@@ -114,14 +114,14 @@ final class SpaceMetrics {
         volumes.update(byVolume);
     }
 
-    static Map<String, PrefixSample> largest(List<PrefixUsage> all) {
+    private static Map<String, PrefixSample> largest(List<PrefixUsage> all) {
         return all.stream()
                 .flatMap(row ->
                         row
                                 .bytes()
                                 .map(bytes ->
                                         Map.entry(
-                                                row.prefix() + "*",
+                                                label(row.prefix()),
                                                 new PrefixSample(
                                                         bytes.used(),
                                                         row.provisionedBytes(),
@@ -133,5 +133,10 @@ final class SpaceMetrics {
                 .sorted(Comparator.comparingLong(entry -> -entry.getValue().usedBytes))
                 .limit(MAX_PREFIXES)
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    /** A label cannot be empty, and no name begins with a hyphen. */
+    private static String label(String name) {
+        return name.isEmpty() ? "-" : name;
     }
 }
