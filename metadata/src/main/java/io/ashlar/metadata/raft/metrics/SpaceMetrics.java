@@ -25,12 +25,11 @@ final class SpaceMetrics {
     private static final int MAX_PREFIXES = 100;
     private static final int MAX_VOLUMES = 20;
 
-    /** A sample reads all volumes, so it is followed by a pause that is this many times as long. */
-    private static final int PAUSE_FACTOR = 100;
+    /** A sample reads all volumes, so each lengthens the pause by about 100 times its cost. */
+    private static final long PAUSE_NANOS_PER_VOLUME = TimeUnit.MILLISECONDS.toNanos(1);
 
     private static final long MIN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** A sample may have taken long only because the process was frozen. */
     private static final long MAX_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     record ClassSample(
@@ -80,7 +79,7 @@ final class SpaceMetrics {
             pausedUntil =
                     began
                             + Math.clamp(
-                                    PAUSE_FACTOR * (System.nanoTime() - began),
+                                    PAUSE_NANOS_PER_VOLUME * usage.prefixes().getFirst().volumes(),
                                     MIN_PAUSE_NANOS,
                                     MAX_PAUSE_NANOS);
         }
