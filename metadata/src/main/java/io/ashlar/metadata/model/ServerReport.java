@@ -1,5 +1,6 @@
 package io.ashlar.metadata.model;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.id.DeviceId;
@@ -181,6 +182,12 @@ public record ServerReport(
 
     /** Whether the server has the master key that unwraps this volume key. */
     public boolean opens(WrappedKey key) {
-        return masterKeys.stream().anyMatch(id -> id.print().equals(key.master().print()));
+        return has(key.master());
+    }
+
+    /** Whether the server has this master key, under any name. */
+    @Internal
+    public boolean has(MasterId master) {
+        return masterKeys.stream().anyMatch(id -> id.print().equals(master.print()));
     }
 }

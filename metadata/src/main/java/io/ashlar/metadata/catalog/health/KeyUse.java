@@ -2,7 +2,6 @@ package io.ashlar.metadata.catalog.health;
 
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.metadata.catalog.rules.KeyHolders;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.table.Schema;
@@ -32,7 +31,7 @@ record KeyUse(Map<MasterId, Long> volumes) {
         new TreeMap<>(health.leader().reports())
                 .forEach((server, report) -> {
                     volumes.forEach((master, count) -> {
-                        if (!KeyHolders.has(report, master)
+                        if (!report.has(master)
                                 && (!report.masterKeys().isEmpty()
                                         || storesMirrors(health.tables(), server))) {
                             problems.add(describe(server, master, count));

@@ -38,8 +38,7 @@ final class Keys {
         Set<ServerId> unreported = new HashSet<>(machines.servers());
         unreported.removeAll(reports.keySet());
         Set<ServerId> holders = new HashSet<>(machines.servers());
-        holders.removeIf(
-                server -> !KeyHolders.has(reports.getOrDefault(server, ServerReport.NONE), master));
+        holders.removeIf(server -> !reports.getOrDefault(server, ServerReport.NONE).has(master));
         if (holders.isEmpty()) {
             return Dependency.of(
                     unreported.isEmpty()

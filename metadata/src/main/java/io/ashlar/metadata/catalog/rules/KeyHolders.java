@@ -23,21 +23,14 @@ public final class KeyHolders {
      */
     public static boolean canServe(
             Map<ServerId, ServerReport> reports, VolumeRow volume, ServerId server) {
-        return volume.deleted()
-                || volume.policy()
-                        .key()
-                        .map(key -> reports.getOrDefault(server, ServerReport.NONE).opens(key))
-                        .orElse(true);
+        return needed(volume)
+                .map(reports.getOrDefault(server, ServerReport.NONE)::has)
+                .orElse(true);
     }
 
     /** Returns the master key that a volume's coordinator needs, if it needs one. */
     public static Optional<MasterId> needed(VolumeRow volume) {
         return volume.policy().key().filter(_ -> !volume.deleted()).map(WrappedKey::master);
-    }
-
-    /** Whether a server has a master key, under any name. */
-    public static boolean has(ServerReport report, MasterId master) {
-        return report.masterKeys().stream().anyMatch(id -> id.print().equals(master.print()));
     }
 
     /** Refuses a server that lacks the master key as the volume's coordinator. */
