@@ -6,7 +6,6 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.store.DeviceStore;
 import io.ashlar.dataplane.volume.VolumeActivity;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -27,8 +26,7 @@ public final class Devices {
     private final DeviceBacklog backlog =
             new DeviceBacklog(Runtime.getRuntime().maxMemory() / SHARE);
     private final VolumeActivity activity = new VolumeActivity();
-    private final NavigableSet<MirrorId> suspects =
-            new ConcurrentSkipListSet<>(Comparator.comparingLong(MirrorId::value));
+    private final NavigableSet<MirrorId> suspects = new ConcurrentSkipListSet<>();
 
     /** Creates the set from the devices that are open. */
     public Devices(Collection<? extends DeviceStore> opened) {

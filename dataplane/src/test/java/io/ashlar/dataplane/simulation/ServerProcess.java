@@ -24,7 +24,6 @@ import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.ServerReport;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -199,7 +198,7 @@ final class ServerProcess {
                 mirrors.values().stream()
                         .filter(mirror -> mirror.standing().suspect())
                         .map(Mirror::id)
-                        .sorted(Comparator.comparingLong(MirrorId::value))
+                        .sorted()
                         .toList();
         return report.withLoad(
                 report.load()

@@ -15,7 +15,6 @@ import io.ashlar.metadata.model.ServerReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -108,9 +107,7 @@ final class FakeServer {
                 new DeviceChecks(
                         devices(),
                         disks.stream().filter(disk -> disk.hung).map(disk -> disk.id).toList(),
-                        suspects.stream()
-                                .sorted(Comparator.comparingLong(MirrorId::value))
-                                .toList());
+                        suspects.stream().sorted().toList());
         List<ServerReport.Unreached> unreached =
                 all.stream()
                         .filter(other -> other.firewalled && !firewalled)

@@ -7,7 +7,6 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.table.TablesView;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -96,7 +95,7 @@ public final class MirrorStates {
      */
     public Stream<ExtentRow> suspectExtents() {
         return suspects.stream()
-                .sorted(Comparator.comparingLong(MirrorId::value))
+                .sorted()
                 .flatMap(mirror -> tables.locations().get(mirror).stream())
                 .filter(at -> !missing.contains(at.device()))
                 .map(LocationRow::extent)
