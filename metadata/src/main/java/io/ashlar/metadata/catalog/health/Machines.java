@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog.health;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.catalog.rules.Availability;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.FailureTolerance;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.table.TablesView;
@@ -44,10 +45,7 @@ final class Machines {
         List<String> peerMachines =
                 peers.stream()
                         .filter(peer -> !peersDown.contains(peer))
-                        .map(peer ->
-                                machine(
-                                        HostPort.parse(peer.substring(peer.lastIndexOf('@') + 1)),
-                                        peer))
+                        .map(peer -> machine(LeaderView.address(peer), peer))
                         .toList();
         sparePeers = Math.max(0, peerMachines.size() - (peers.size() / 2 + 1));
         quorum =

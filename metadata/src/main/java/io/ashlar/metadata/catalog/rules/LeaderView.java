@@ -50,8 +50,11 @@ public record LeaderView(
      */
     public boolean allowsRemoteServers() {
         return !peers.isEmpty()
-                && peers.stream()
-                        .map(peer -> HostPort.parse(peer.substring(peer.lastIndexOf('@') + 1)))
-                        .noneMatch(HostPort::isLoopback);
+                && peers.stream().map(LeaderView::address).noneMatch(HostPort::isLoopback);
+    }
+
+    /** Returns the address of one of the {@link #peers}. */
+    public static HostPort address(String peer) {
+        return HostPort.parse(peer.substring(peer.lastIndexOf('@') + 1));
     }
 }
