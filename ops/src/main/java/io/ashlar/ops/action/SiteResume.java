@@ -154,8 +154,7 @@ public final class SiteResume {
             lookup.read(new Query.ReadVolume(row.id())).ifPresent(views::add);
         }
         views.addAll(lookup.withoutName());
-        Map<VolumeId, VolumeCondition> conditions =
-                Conditions.of(metadata, views.stream().map(view -> view.volume().id()).toList());
+        Map<VolumeId, VolumeCondition> conditions = Conditions.ofViews(metadata, views);
         for (VolumeView view : views) {
             Optional.ofNullable(conditions.get(view.volume().id()))
                     .ifPresent(found -> sort(view, found));

@@ -10,11 +10,13 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeView;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Gatherers;
 
 /** Asks the metadata leader for the health of volumes. A leader of an earlier version has none. */
 @Internal
@@ -31,9 +33,8 @@ public final class Conditions {
     private static Map<VolumeId, VolumeCondition> of(
             Function<Query, Answer> group, List<VolumeId> volumes) {
         Map<VolumeId, VolumeCondition> all = new HashMap<>();
-        for (int from = 0; from < volumes.size(); from += VolumePages.PAGE) {
-            List<VolumeId> page =
-                    volumes.subList(from, Math.min(volumes.size(), from + VolumePages.PAGE));
+        for (List<VolumeId> page :
+                volumes.stream().gather(Gatherers.windowFixed(VolumePages.PAGE)).toList()) {
             ask(group, new Query.ShowConditions(page), Answer.Conditions.class)
                     .ifPresent(
                             found -> found.conditions().forEach(one -> all.put(one.volume(), one)));
@@ -45,6 +46,12 @@ public final class Conditions {
     public static Map<VolumeId, VolumeCondition> of(
             Function<Query, Answer> group, Answer.Volumes listed) {
         return of(group, listed.volumes().stream().map(VolumeRow::id).toList());
+    }
+
+    /** Returns the conditions of volumes that have been read. */
+    public static Map<VolumeId, VolumeCondition> ofViews(
+            MetadataClient metadata, List<VolumeView> views) {
+        return of(metadata, views.stream().map(view -> view.volume().id()).toList());
     }
 
     /** Returns the condition of one volume. */

@@ -105,8 +105,7 @@ public record Overview(
             }
         }
         History history = history(metadata);
-        Map<VolumeId, VolumeCondition> conditions =
-                Conditions.of(metadata, views.stream().map(view -> view.volume().id()).toList());
+        Map<VolumeId, VolumeCondition> conditions = Conditions.ofViews(metadata, views);
         Optional<Answer.Balance> balancer = BalanceSummary.ask(metadata);
         Optional<Explanation> group = GroupDiagnosis.of(status.peers(), peers.get());
         ClusterTables cluster =

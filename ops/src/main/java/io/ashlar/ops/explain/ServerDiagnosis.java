@@ -52,8 +52,7 @@ public final class ServerDiagnosis {
             ClusterTables cluster,
             List<VolumeView> volumes) {
         ServerDiagnosis diagnosis = new ServerDiagnosis(server, cluster);
-        Map<VolumeId, VolumeCondition> conditions =
-                Conditions.of(metadata, volumes.stream().map(view -> view.volume().id()).toList());
+        Map<VolumeId, VolumeCondition> conditions = Conditions.ofViews(metadata, volumes);
         return Explanation.of(
                 "server " + server, diagnosis.findings(), diagnosis.outlook(volumes, conditions));
     }
@@ -241,6 +240,7 @@ public final class ServerDiagnosis {
         if (!cluster.alive(server)) {
             return "";
         }
+        ClusterTables without = cluster.without(server);
         List<String> stopping = new ArrayList<>();
         List<String> unknown = new ArrayList<>();
         long affected = 0;
@@ -252,7 +252,7 @@ public final class ServerDiagnosis {
                     Optional.ofNullable(conditions.get(volume.volume().id()))
                             .orElseGet(() -> MirrorEstimate.of(volume, cluster));
             boolean stopped = condition.usable() == 0 || condition.outage().isPresent();
-            if (stopped ? here : stopsWithout(volume, condition)) {
+            if (stopped ? here : stopsWithout(volume, condition, without)) {
                 stopping.add(VolumeReference.of(volume));
             } else if (!stopped && condition.tolerance().isEmpty()) {
                 unknown.add(VolumeReference.of(volume));
@@ -275,12 +275,13 @@ public final class ServerDiagnosis {
     }
 
     /** Whether the volume's reads or writes depend on this server. */
-    private boolean stopsWithout(VolumeView volume, VolumeCondition condition) {
+    private boolean stopsWithout(
+            VolumeView volume, VolumeCondition condition, ClusterTables without) {
         return condition
                         .tolerance()
                         .filter(tolerance -> tolerance.critical().contains(server))
                         .isPresent()
-                || MirrorEstimate.of(volume, cluster.without(server))
+                || MirrorEstimate.of(volume, without)
                         .fault(VolumeFault.Kind.TOO_FEW_COPIES)
                         .isPresent();
     }
