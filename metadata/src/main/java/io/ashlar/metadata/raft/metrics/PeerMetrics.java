@@ -41,7 +41,7 @@ public final class PeerMetrics implements Export {
     /** The longest interval between two health checks. Health also changes with heartbeats. */
     private static final long HEALTH_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** A health check reads all volumes, so it may take only this part of the time. */
+    /** A health check may read all volumes, so it gets only this part of the time. */
     private static final int HEALTH_PAUSE_FACTOR = 10;
 
     /**
@@ -168,8 +168,7 @@ public final class PeerMetrics implements Export {
             GroupState group = leadership.group(state.applied);
             LiveTables tables = machine.tables();
             clusters.update(Map.of("cluster", tables.read(view -> ClusterSample.of(view, group))));
-            problems.update(
-                    tables.read(view -> ProblemSample.of(view, group, leadership.peersDown())));
+            problems.update(ProblemSample.of(machine::read));
             healthOutdated = false;
             healthShownAt = now;
             healthTook = Math.min(System.nanoTime() - now, MEASURE_NANOS / HEALTH_PAUSE_FACTOR);

@@ -3,16 +3,13 @@ package io.ashlar.metadata.raft.metrics;
 import io.ashlar.common.metrics.Meaning;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.catalog.GroupState;
-import io.ashlar.metadata.catalog.Reader;
 import io.ashlar.metadata.model.Problem;
-import io.ashlar.metadata.table.TablesView;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.Function;
 
 /** The leader's metric for one kind of {@link Problem}. */
 record ProblemSample(
@@ -20,16 +17,13 @@ record ProblemSample(
                 int count) {
 
     /** Returns the samples by kind. A kind without a problem has the count 0. */
-    static Map<String, ProblemSample> of(
-            TablesView tables, GroupState group, Set<String> peersDown) {
+    static Map<String, ProblemSample> of(Function<Query, Answer> leader) {
         List<Problem> problems = new ArrayList<>();
-        if (!(Reader.answer(tables, group, () -> peersDown, new Query.ShowStatus())
-                instanceof Answer.Status status)) {
+        if (!(leader.apply(new Query.ShowStatus()) instanceof Answer.Status status)) {
             return Map.of();
         }
         problems.addAll(status.problems());
-        if (Reader.answer(tables, group, new Query.ShowBalance(false))
-                instanceof Answer.Balance balance) {
+        if (leader.apply(new Query.ShowBalance(false)) instanceof Answer.Balance balance) {
             problems.addAll(balance.problems());
         }
         Map<String, ProblemSample> all = new HashMap<>();
