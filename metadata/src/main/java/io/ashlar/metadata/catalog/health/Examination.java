@@ -142,11 +142,10 @@ final class Examination {
             }
         }
         // Only a coordinator that is serving keeps the minimum. A takeover drops a hung member.
-        boolean served = LeaseRule.basis(health.tables(), volume.lease()).isEmpty();
         for (LocationRow at : members.absent()) {
-            if (served
+            if (health.states().hung().contains(at.device())
                     && members.kept().size() < policy.minInSync()
-                    && health.states().hung().contains(at.device())) {
+                    && LeaseRule.basis(health.tables(), volume.lease()).isEmpty()) {
                 add(VolumeFault.Kind.WAITS_FOR_DEVICE, List.of(at));
             }
         }
