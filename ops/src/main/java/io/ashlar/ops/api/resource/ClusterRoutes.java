@@ -98,10 +98,7 @@ final class ClusterRoutes {
                                 "getHealth",
                                 READ_CLUSTER,
                                 "Shows the cluster's health and problems.")
-                        .answers(
-                                200,
-                                Health.class,
-                                call -> call.cluster().withClient(ClusterRoutes::health)),
+                        .answers(200, Health.class, call -> health(call.cluster())),
                 Route.of(
                                 "GET /v1/token",
                                 "getToken",

@@ -197,7 +197,7 @@ final class VolumeRoutes {
         Answer.Volumes page =
                 call.cluster().ask(new Query.ListVolumes(true, selection), Answer.Volumes.class);
         return Paging.page(
-                call.cluster().withClient(metadata -> Volume.of(metadata, page)).stream()
+                Volume.of(call.cluster(), page).stream()
                         .filter(volume ->
                                 call.text(LABEL).stream().allMatch(label -> has(volume, label)))
                         .toList(),
@@ -228,7 +228,7 @@ final class VolumeRoutes {
                         .ask(
                                 new Query.ListVolumes(true, VolumeSelection.named(name)),
                                 Answer.Volumes.class);
-        return call.cluster().withClient(metadata -> Volume.of(metadata, found)).stream()
+        return Volume.of(call.cluster(), found).stream()
                 .filter(volume -> volume.name().equals(name))
                 .findFirst()
                 .orElseThrow(() ->
