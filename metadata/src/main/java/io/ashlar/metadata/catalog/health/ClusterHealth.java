@@ -12,6 +12,7 @@ import io.ashlar.metadata.model.Verdict;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -106,7 +107,7 @@ public final class ClusterHealth {
         candidates.addAll(affected);
         candidates.addAll(unsettled);
         if (!withoutMirror.isEmpty()) { // any clone may read from one of these through its parent
-            tables.heirs().scan((_, clone) -> candidates.add(clone));
+            tables.table(Schema.CLONES).scan((_, clone) -> candidates.add(clone));
         }
         return candidates;
     }
