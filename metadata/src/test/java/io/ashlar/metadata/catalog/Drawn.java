@@ -8,6 +8,7 @@ import static io.ashlar.metadata.catalog.Cluster.server;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.ExtentRow;
@@ -103,12 +104,7 @@ public final class Drawn {
         String token = "t" + upTo(4);
         UUID operation = new UUID(4, upTo(12));
         return switch (upTo(16)) {
-            case 0, 1 ->
-                    ApiCluster.newToken(
-                            token,
-                            Role.VOLUMES,
-                            List.of("", "v", name).get(upTo(3)),
-                            new Quota(upTo(3) * GIB, upTo(NAMES)));
+            case 0, 1 -> newToken(token, List.of("", "v", name).get(upTo(3)));
             case 2 -> new Command.RevokeToken("t" + upTo(16));
             case 3, 4, 5, 6 -> new Command.RenameVolume(name, "v" + upTo(2 * NAMES), upTo(2) == 0);
             case 7, 8 ->
@@ -132,6 +128,24 @@ public final class Drawn {
                             0,
                             new VolumePolicy(1, 1));
         };
+    }
+
+    /** A quota below the present use is refused, so each limit is a little above it, or absent. */
+    private Command newToken(String name, String prefix) {
+        Quota used = usedUnder(prefix);
+        Quota quota =
+                new Quota(
+                        upTo(3) == 0 ? 0 : used.bytes() + upTo(2) * GIB,
+                        upTo(NAMES) == 0 ? 0 : used.volumes() + upTo(3));
+        return ApiCluster.newToken(name, Role.VOLUMES, prefix, quota);
+    }
+
+    /** Adds up the named volumes with this prefix. */
+    Quota usedUnder(String prefix) {
+        return tables.volumes().rows().stream()
+                .filter(row -> row.name().startsWith(prefix) && Views.hasName(tables, row))
+                .map(row -> new Quota(row.sizeBytes(), 1))
+                .reduce(Quota.NONE, Quota::plus);
     }
 
     private Optional<Event> plan(Command command, long nowMillis) {

@@ -47,8 +47,8 @@ class TokenLawsTest {
             drawn.planWithTokens(now).ifPresent(planned::add);
             if (planned.size() > drawn.upTo(8)) {
                 log.add(new Stamped(planned.remove(drawn.upTo(planned.size())), now, true));
-                stale += applies(log.getLast()) ? 0 : 1;
-                checkUsage();
+                stale += applies(log.getLast(), drawn) ? 0 : 1;
+                checkUsage(drawn);
                 checkNames();
             }
         }
@@ -67,7 +67,7 @@ class TokenLawsTest {
         }
     }
 
-    private boolean applies(Stamped stamped) {
+    private boolean applies(Stamped stamped, Drawn drawn) {
         Map<VolumeId, VolumeRow> before = new HashMap<>();
         tables.volumes().scan(before::put);
         if (!(Chronicle.apply(tables, stamped) instanceof Outcome.Applied)) {
@@ -85,7 +85,7 @@ class TokenLawsTest {
                     .forEach(row -> assertEquals(Optional.of(row), tables.volumes().get(row.id())));
             if (e.change() instanceof Event.VolumeCreated
                     || e.change() instanceof Event.VolumeGrown) {
-                Quota used = sum(token.prefix());
+                Quota used = drawn.usedUnder(token.prefix());
                 Quota limit = token.quota();
                 assertTrue(
                         limit.bytes() == 0 || used.bytes() <= limit.bytes(), used + " of " + token);
@@ -99,18 +99,11 @@ class TokenLawsTest {
         return true;
     }
 
-    private Quota sum(String prefix) {
-        return tables.volumes().rows().stream()
-                .filter(row -> row.name().startsWith(prefix) && Views.hasName(tables, row))
-                .map(row -> new Quota(row.sizeBytes(), 1))
-                .reduce(Quota.NONE, Quota::plus);
-    }
-
-    private void checkUsage() {
+    private void checkUsage(Drawn drawn) {
         Map<String, Quota> expected = new HashMap<>();
         tables.tokens().rows().stream()
                 .filter(TokenRow::metered)
-                .forEach(token -> expected.put(token.prefix(), sum(token.prefix())));
+                .forEach(token -> expected.put(token.prefix(), drawn.usedUnder(token.prefix())));
         Map<String, Quota> counted = new HashMap<>();
         tables.prefixUsage().scan(counted::put);
         assertEquals(expected, counted);
