@@ -55,6 +55,11 @@ class RollingRebootIT {
                     "-c",
                     "h.flush()");
             List<Long> mirrors = mirrorIds(cluster);
+            // One of the four servers has no mirror.
+            List<String> holders =
+                    cluster.volume("db").mirrors().stream()
+                            .map(VolumeReport.Mirror::server)
+                            .toList();
             long copied = 0;
             List<String> arguments =
                     new ArrayList<>(List.of(Writer.paced(), "--blocks", HOT_BLOCKS + ""));
@@ -70,10 +75,12 @@ class RollingRebootIT {
                     writer.awaitMore(WRITES, LIMIT);
                     cluster.restart(server);
                     cluster.ashlar("server", "maintenance", "exit", server);
-                    assertTrue(
+                    assertEquals(
+                            holders.contains(server),
                             cluster.volume("db").mirrors().stream()
                                     .anyMatch(mirror ->
-                                            mirror.server().equals(server) && mirror.inSync()));
+                                            mirror.server().equals(server) && mirror.inSync()),
+                            server + " has an in-sync mirror");
                     cluster.awaitInSync("db", LIMIT);
                     assertEquals(mirrors, mirrorIds(cluster));
                 }
