@@ -10,6 +10,7 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
+import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
@@ -71,6 +72,11 @@ public final class UsageBench {
             bench.measure(
                     "a quota check for a tenth of the volumes",
                     tables -> Planner.plan(tables, bench.group, create));
+            bench.fillDevice(1);
+            bench.query("status with a full device", new Query.ShowStatus());
+            bench.submit(new Command.ExpireServer(Cluster.server(1), 1));
+            bench.observe();
+            bench.query("status with a server down", new Query.ShowStatus());
         }
     }
 
@@ -132,6 +138,19 @@ public final class UsageBench {
         submit(new Command.AcquireLease(volume.id(), Cluster.holder(1, 1), false));
         submit(new Command.SnapshotTaken(volume.id(), id, 1, Cluster.cuts(volume, 1, 5)));
         return id;
+    }
+
+    private void fillDevice(int server) {
+        ServerReport full =
+                new ServerReport(
+                                "1",
+                                List.of(),
+                                List.of(
+                                        new ServerReport.DeviceSpace(
+                                                Cluster.device(server), 1L << 50, 0)))
+                        .withAbilities(ServerReport.ABILITIES);
+        reachability.heard(new Query.Heartbeat(Cluster.server(server), 1, full));
+        observe();
     }
 
     private void observe() {
