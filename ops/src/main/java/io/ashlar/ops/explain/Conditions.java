@@ -3,11 +3,14 @@ package io.ashlar.ops.explain;
 import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumePages;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
@@ -57,6 +60,15 @@ public final class Conditions {
     /** Returns the condition of one volume. */
     public static Optional<VolumeCondition> of(MetadataClient metadata, VolumeId volume) {
         return Optional.ofNullable(of(metadata, List.of(volume)).get(volume));
+    }
+
+    /** Returns the live servers whose state is unknown, because the leader has no report. */
+    public static List<ServerId> unreported(Answer.Servers servers) {
+        return servers.servers().stream()
+                .filter(row -> row.state() == ServerState.ALIVE)
+                .map(ServerRow::id)
+                .filter(id -> !servers.reports().containsKey(id))
+                .toList();
     }
 
     /** Counts the volumes that cannot be read or written. Each of them causes a problem. */

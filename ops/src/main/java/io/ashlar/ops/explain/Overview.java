@@ -1,6 +1,7 @@
 package io.ashlar.ops.explain;
 
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
@@ -120,6 +121,7 @@ public record Overview(
                 new ArrayList<>(ClusterDiagnosis.of(cluster.with(problems), views, conditions));
         balancer.flatMap(balance -> BalanceDiagnosis.of(balance, cluster)).ifPresent(troubles::add);
         group.ifPresent(troubles::add);
+        unreported(servers).ifPresent(troubles::add);
         troubles.sort(Comparator.comparing(Explanation::urgency));
         return new Overview(
                 cluster,
@@ -128,6 +130,22 @@ public record Overview(
                 withoutDeleted(volumes),
                 List.copyOf(troubles),
                 omitted + Math.max(0, degraded.size() - MAX_EXAMINED));
+    }
+
+    /** Without a server's report, a full device or a power loss there would go unnoticed. */
+    private static Optional<Explanation> unreported(Answer.Servers servers) {
+        List<ServerId> silent = Conditions.unreported(servers);
+        if (silent.isEmpty()) {
+            return Optional.empty();
+        }
+        Finding finding =
+                new Finding(
+                        Urgency.UNKNOWN,
+                        "the state of " + Count.list(silent) + " is not known yet",
+                        "the metadata leader has no report: the server has just started, or the leader is new",
+                        "A server reports with each heartbeat. One that sends none is soon shown as down.",
+                        "");
+        return Optional.of(Explanation.of("cluster", List.of(finding), ""));
     }
 
     private static Stream<VolumeId> unavailable(Answer.Volumes volumes) {

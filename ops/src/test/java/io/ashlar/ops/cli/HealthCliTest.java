@@ -3,6 +3,7 @@ package io.ashlar.ops.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.ops.explain.GroupDiagnosis;
 import io.ashlar.ops.explain.Urgency;
@@ -38,6 +39,17 @@ class HealthCliTest extends OnFakeSite {
         assertContains(ashlar("volume list"), "unavailable");
         assertContains(condition(), "'readable':'no','writable':'no'", "'causes':['power-loss']");
         assertEquals(1, json(0, "status").get("volumesUnavailable").asInt());
+    }
+
+    @Test
+    void aServerThatHasNotReportedIsUnknown() {
+        create("db", 3);
+        FakeServer server = site.server("server-2");
+        site.catalog.submit(new Command.ExpireServer(server.id, server.nonce++));
+        site.catalog.submit(server.registration());
+        assertContains(ashlar("explain"), "the state of server-2 is not known yet");
+        site.settle();
+        assertContains(ashlar("explain"), "the cluster is healthy");
     }
 
     @Test
