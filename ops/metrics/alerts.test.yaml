@@ -216,6 +216,7 @@ tests:
 - name: a client gets errors before the first scrape of its volume, on two occasions
   interval: 1m
   input_series:
+  - {series: 'process_start_time_seconds{instance="a:1"}', values: '0x40'}
   - {series: 'ashlar_volume_request_failures_total{volume="db", instance="a:1"}', values: '_x2 5x12 stale _x9 5x12'}
   promql_expr_test:
   - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
@@ -231,6 +232,16 @@ tests:
     - {labels: '{alertname="AshlarRequestsFail"}', value: 1}
   - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
     eval_time: 35m
+    exp_samples: []
+
+- name: old errors are still counted after a gap between scrapes
+  interval: 1m
+  input_series:
+  - {series: 'process_start_time_seconds{instance="a:1"}', values: '0x20 stale _x9 0x10'}
+  - {series: 'ashlar_volume_request_failures_total{volume="db", instance="a:1"}', values: '5x20 stale _x9 5x10'}
+  promql_expr_test:
+  - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+    eval_time: 34m
     exp_samples: []
 
 - name: a process restarts between two scrapes, and counts as much as before
@@ -353,6 +364,7 @@ tests:
   - {series: 'ashlar_cluster_problems{kind="waits-for-space"}', values: '1x20 0x5'}
   - {series: 'ashlar_cluster_problems{kind="copy-stalled"}', values: '1x20 0x5'}
   - {series: 'ashlar_cluster_problems{kind="key-missing"}', values: '1x20 0x5'}
+  - {series: 'ashlar_cluster_problems{kind="parent-overridden"}', values: '1x20 0x5'}
   - {series: 'ashlar_cluster_problems{kind="device-drain-stuck"}', values: '1x20 0x5'}
   - {series: 'ashlar_cluster_problems{kind="maintenance"}', values: '1x20 0x5'}
   promql_expr_test:
@@ -364,6 +376,7 @@ tests:
     - {labels: '{alertname="AshlarCopyBlocked"}', value: 1}
     - {labels: '{alertname="AshlarCopyStalled"}', value: 1}
     - {labels: '{alertname="AshlarKeyMissing"}', value: 1}
+    - {labels: '{alertname="AshlarParentOverridden"}', value: 1}
     - {labels: '{alertname="AshlarDrainStuck"}', value: 1}
   - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
     eval_time: 22m

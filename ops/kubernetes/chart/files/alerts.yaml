@@ -63,8 +63,17 @@ groups:
         They are still available. If a server or device does not return within the grace period,
         its mirrors are rebuilt on other devices that have enough free space.
       command: ashlar status
+  - alert: AshlarParentOverridden
+    expr: max(ashlar_cluster_problems{kind="parent-overridden"}) > 0
+    for: 1m
+    labels: {severity: warning}
+    annotations:
+      summary: "clones read from a snapshot that an override may have lost"
+      description: Flatten each clone to find out whether its inherited blocks are readable.
+      command: ashlar status
   - alert: AshlarRequestsFail
-    # A volume has this series only from its first client until ten minutes after its last.
+    # A volume has this series only from its first client until ten minutes after its last. It is
+    # therefore also new if the scrapes just before the range succeeded, and lacked it.
     expr: >-
       sum by (volume) (increase(ashlar_volume_request_failures_total[5m]) > 0
       or ashlar_volume_request_failures_total
@@ -72,7 +81,10 @@ groups:
       or (ashlar_volume_request_failures_total > 0
       and on (instance) instance:ashlar_process_new:5m)
       or (ashlar_volume_request_failures_total > 0
-      unless last_over_time(ashlar_volume_request_failures_total[2m] offset 5m)))
+      unless last_over_time(ashlar_volume_request_failures_total[1d] offset 5m))
+      or ((ashlar_volume_request_failures_total > 0
+      unless last_over_time(ashlar_volume_request_failures_total[2m] offset 5m))
+      and on (instance) last_over_time(process_start_time_seconds[2m] offset 5m)))
     for: 1m
     labels: {severity: critical}
     annotations:

@@ -1,6 +1,7 @@
 package io.ashlar.metadata.model;
 
 import io.ashlar.common.api.Internal;
+import java.util.Set;
 
 /**
  * A condition that needs an operator's attention.
@@ -23,6 +24,9 @@ public record Problem(String kind, String subject, String message) {
 
     /** A device of the server has stopped completing requests. */
     @Internal public static final String DEVICE_HUNG = "device-hung";
+
+    /** A clone reads from a snapshot that an override may have lost. */
+    @Internal public static final String PARENT_OVERRIDDEN = "parent-overridden";
 
     /** A server lacks a master key that volumes use. */
     @Internal public static final String KEY_MISSING = "key-missing";
@@ -94,4 +98,11 @@ public record Problem(String kind, String subject, String message) {
 
     /** At its recent rate, a device is full within a week. The subject is {@code server:path}. */
     @Internal public static final String DEVICE_FILLING = "device-filling";
+
+    /** Whether this kind warns of a later outage, while nothing is wrong yet. */
+    @Internal
+    public static boolean isAdvanceWarning(String kind) {
+        return Set.of(CERTIFICATE_EXPIRING, TOKEN_EXPIRING, NO_SPARE_CAPACITY, DEVICE_FILLING)
+                .contains(kind);
+    }
 }

@@ -40,6 +40,8 @@ final class ProblemFindings {
     /** The other kinds that are more urgent than a notice. */
     private static final Map<String, Urgency> URGENT =
             Map.of(
+                    Problem.PARENT_OVERRIDDEN,
+                    Urgency.UNKNOWN,
                     Problem.UNREADABLE,
                     Urgency.AT_RISK,
                     Problem.COPY_STALLED,

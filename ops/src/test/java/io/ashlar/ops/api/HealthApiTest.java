@@ -5,15 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.common.config.CertificateExpiry;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.DeviceChecks;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
@@ -67,6 +70,20 @@ class HealthApiTest {
         assertEquals(1, get("health").get("volumesUnwritable").asInt());
         assertEquals("no", get("volumes/db").at("/condition/writable").asText());
         assertEquals("device-full", get("volumes").at("/items/0/condition/causes/0").asText());
+    }
+
+    @Test
+    void aWarningOfALaterOutageIsListedButHealthy() {
+        CertificateExpiry soon =
+                new CertificateExpiry(
+                        "/tls/cert.pem",
+                        false,
+                        System.currentTimeMillis() + Duration.ofDays(1).toMillis());
+        api.cluster.submit(
+                new Command.ReportCertificates(
+                        new DaemonName(DaemonName.Kind.SERVER, "server-1"), List.of(soon)));
+        assertEquals("certificate-expiring", get("health").at("/problems/0/kind").asText());
+        assertTrue(get("health").get("healthy").asBoolean());
     }
 
     @Test

@@ -14,6 +14,7 @@ import static io.ashlar.metadata.model.VolumeFault.Kind.UNREADABLE_BLOCK;
 import static io.ashlar.metadata.model.VolumeFault.Kind.UNREPORTED;
 import static io.ashlar.metadata.model.VolumeFault.Kind.WAITS_FOR_DEVICE;
 import static io.ashlar.metadata.model.VolumeFault.Kind.WRITES_UNREPORTED;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.ashlar.common.id.ServerId;
@@ -145,7 +146,9 @@ class VolumeRemediesTest extends Remedies {
     }
 
     @Test
-    @Covers(faults = {PARENT_STALE, PARENT_OVERRIDDEN})
+    @Covers(
+            faults = {PARENT_STALE, PARENT_OVERRIDDEN},
+            problems = Problem.PARENT_OVERRIDDEN)
     void aParentIsOverriddenAndItsCloneFlattened() {
         create("base", 2);
         String first = site.holder("base", 0);
@@ -158,9 +161,11 @@ class VolumeRemediesTest extends Remedies {
         Advice stale = finding("explain clone", "the others may lack it");
         override(finding(stale.command("explain base"), "I/O is blocked"));
         stale.assertGone();
-        finding("explain clone", "may have been lost in an override")
-                .run("volume flatten")
-                .assertGone();
+        Advice ofVolume = finding("explain clone", "may have been lost in an override");
+        Advice ofCluster = finding("explain", "reads of volume 'clone' may fail");
+        assertEquals(ofVolume.command("volume flatten"), ofCluster.command("volume flatten"));
+        ofCluster.run("volume flatten").assertGone();
+        ofVolume.assertGone();
     }
 
     @Test

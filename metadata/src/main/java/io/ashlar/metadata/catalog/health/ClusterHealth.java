@@ -14,6 +14,7 @@ import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -129,7 +130,7 @@ public final class ClusterHealth {
             degraded.add(volume);
         }
         if (withoutMirror.contains(id)
-                || isOut(health.parentOf(volume))
+                || isOut(health.parents().of(volume.origin()))
                 || isOut(health.keys().of(volume))) {
             unavailable.add(volume);
         } else if (affected.contains(id)
@@ -191,8 +192,24 @@ public final class ClusterHealth {
                         belowMinCopies.first.stream().map(volumes::writesWait),
                         degraded.first.stream().map(volumes::degraded),
                         unavailable.first.stream()
-                                .flatMap(volume -> volumes.unavailable(volume).stream()))
+                                .flatMap(volume -> volumes.unavailable(volume).stream()),
+                        withOverriddenParent()
+                                .flatMap(volume -> volumes.parentOverridden(volume).stream())
+                                .limit(MAX_LISTED))
                 .flatMap(problems -> problems)
                 .toList();
+    }
+
+    private Stream<VolumeRow> withOverriddenParent() {
+        List<VolumeId> clones = new ArrayList<>();
+        tables.table(Schema.CLONES)
+                .scan((key, clone) -> {
+                    if (health.parents().mayBeLost(key.origin())) {
+                        clones.add(clone);
+                    }
+                });
+        return clones.stream()
+                .map(id -> tables.volumes().get(id).orElseThrow())
+                .filter(clone -> !clone.deleted());
     }
 }

@@ -47,7 +47,7 @@ final class Examination {
         if (health.hasUnreadableBlock(volume.id())) {
             add(VolumeFault.Kind.UNREADABLE_BLOCK, List.of());
         }
-        Dependency needs = health.parentOf(volume).and(health.keys().of(volume));
+        Dependency needs = health.parents().of(volume.origin()).and(health.keys().of(volume));
         List<VolumeFault> faults = new ArrayList<>(needs.faults());
         RewriteRow.describe(volume)
                 .ifPresent(what ->

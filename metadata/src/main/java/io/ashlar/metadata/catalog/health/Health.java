@@ -98,8 +98,8 @@ public final class Health {
         return space;
     }
 
-    Dependency parentOf(VolumeRow volume) {
-        return parents.of(volume.origin());
+    Parents parents() {
+        return parents;
     }
 
     Keys keys() {

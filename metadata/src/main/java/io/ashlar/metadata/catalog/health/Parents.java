@@ -28,6 +28,7 @@ final class Parents {
     private final MirrorStates states;
     private final Machines machines;
     private final Map<SnapshotKey, Dependency> examined = new HashMap<>();
+    private final Map<SnapshotKey, Boolean> overridden = new HashMap<>();
 
     Parents(TablesView tables, MirrorStates states, Machines machines) {
         this.tables = tables;
@@ -46,6 +47,27 @@ final class Parents {
             SnapshotRow snapshot = tables.snapshots().get(key).orElseThrow();
             found = examine(snapshot).and(of(snapshot.origin()));
             examined.put(key, found);
+        }
+        return found;
+    }
+
+    /** Whether an override may have lost a snapshot or an ancestor. It reads no mirror's row. */
+    boolean mayBeLost(SnapshotKey key) {
+        Boolean found = overridden.get(key);
+        if (found == null) {
+            SnapshotRow snapshot = tables.snapshots().get(key).orElseThrow();
+            found =
+                    snapshot.cuts().stream()
+                                    .anyMatch(cut ->
+                                            mayBeLost(
+                                                    tables.extents()
+                                                            .get(cut.extent())
+                                                            .orElseThrow(),
+                                                    cut))
+                            || snapshot.origin()
+                                    .filter(parent -> mayBeLost(parent.key()))
+                                    .isPresent();
+            overridden.put(key, found);
         }
         return found;
     }

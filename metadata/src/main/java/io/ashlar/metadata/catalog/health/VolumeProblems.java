@@ -43,6 +43,20 @@ final class VolumeProblems {
                                                 fault.remedy(name))));
     }
 
+    Optional<Problem> parentOverridden(VolumeRow clone) {
+        return health.of(clone)
+                .fault(VolumeFault.Kind.PARENT_OVERRIDDEN)
+                .map(fault ->
+                        new Problem(
+                                Problem.PARENT_OVERRIDDEN,
+                                clone.name(),
+                                "reads of volume '%s' may fail: %s; %s"
+                                        .formatted(
+                                                clone.name(),
+                                                fault.cause(),
+                                                fault.remedy(clone.name()))));
+    }
+
     Problem writesWait(VolumeRow volume) {
         int copies = health.of(volume).usable();
         return new Problem(

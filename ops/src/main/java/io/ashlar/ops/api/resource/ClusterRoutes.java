@@ -7,13 +7,14 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.ashlar.common.config.Version;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
+import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.Quota;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.ops.action.Answers;
 import io.ashlar.ops.action.FreeCapacity;
@@ -21,6 +22,7 @@ import io.ashlar.ops.action.PolicyChange;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.explain.BalanceSummary;
+import io.ashlar.ops.explain.Conditions;
 import io.ashlar.ops.report.OutagesReport;
 import io.ashlar.ops.report.StatusReport;
 import io.ashlar.ops.report.Warning;
@@ -48,7 +50,7 @@ final class ClusterRoutes {
 
     record Health(
             @JsonPropertyDescription(
-                            "Whether all servers are alive and have reported, and there are no problems.")
+                            "Whether all servers are alive and have reported, and there are no problems other than warnings of a later outage.")
                     boolean healthy,
             @JsonPropertyDescription("The leader of the metadata group.") String leader,
             int servers,
@@ -130,16 +132,11 @@ final class ClusterRoutes {
                 Answers.expect(metadata.ask(new Query.ListServers(true)), Answer.Servers.class);
         StatusReport status = StatusReport.of(answer).with(BalanceSummary.ask(metadata));
         OutagesReport outages = OutagesReport.ask(metadata, answer);
-        List<String> unknown =
-                servers.servers().stream()
-                        .filter(row ->
-                                row.state() == ServerState.ALIVE
-                                        && !servers.reports().containsKey(row.id()))
-                        .map(row -> row.id().name())
-                        .toList();
+        List<String> unknown = Conditions.unreported(servers).stream().map(ServerId::name).toList();
         return new Health(
                 unknown.isEmpty()
-                        && status.problems().isEmpty()
+                        && status.problems().stream()
+                                .allMatch(problem -> Problem.isAdvanceWarning(problem.kind()))
                         && status.volumesDegraded() == 0
                         && status.serversAlive() == status.servers(),
                 status.leader(),
