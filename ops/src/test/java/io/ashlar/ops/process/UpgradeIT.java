@@ -20,8 +20,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests a rolling upgrade from a released version to this build while clients write. Both versions
@@ -43,20 +41,12 @@ class UpgradeIT {
     }
 
     @Tag("full")
-    @ParameterizedTest(name = "from {0}, {1} first")
-    @CsvSource({
-        "LATEST, servers",
-        "SECOND, metadata",
-        "SECOND, servers",
-        "FIRST, metadata",
-        "FIRST, servers"
-    })
-    void clientsGoOnFromEveryReleaseInEitherOrder(
-            ReleasedBuild from, String first, @TempDir Path scratch) throws IOException {
-        upgrade(from, first, scratch);
+    @Test
+    void clientsGoOnIfTheServersAreReplacedFirst(@TempDir Path scratch) throws IOException {
+        upgrade(ReleasedBuild.LATEST, "servers", scratch);
     }
 
-    private static void upgrade(ReleasedBuild from, String first, Path scratch) throws IOException {
+    static void upgrade(ReleasedBuild from, String first, Path scratch) throws IOException {
         Writer.require();
         Program.require("mkfs.ext4", "e2fsprogs");
         Program.require("qemu-img", "qemu-utils");
