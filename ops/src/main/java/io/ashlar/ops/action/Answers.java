@@ -1,5 +1,6 @@
 package io.ashlar.ops.action;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.time.Backoff;
@@ -8,6 +9,7 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.model.VolumeView;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
@@ -24,6 +26,21 @@ public final class Answers {
             throw new StorageException(code, message);
         }
         return expected.cast(answer);
+    }
+
+    /**
+     * Returns a request's result; empty if the metadata group's version does not know the request.
+     */
+    @Internal
+    public static <T> Optional<T> ifSupported(Supplier<T> request) {
+        try {
+            return Optional.of(request.get());
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.WRONG_VERSION) {
+                throw e;
+            }
+            return Optional.empty();
+        }
     }
 
     /** Returns the volume in an answer. */

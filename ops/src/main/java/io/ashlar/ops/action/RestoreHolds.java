@@ -1,7 +1,6 @@
 package io.ashlar.ops.action;
 
 import io.ashlar.common.config.ShellWord;
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
@@ -56,17 +55,12 @@ final class RestoreHolds {
 
     /** Returns the restores that have not ended. An earlier metadata leader records none. */
     static List<RewriteRow> recorded(MetadataRequests metadata) {
-        try {
-            Query all = new Query.ListRewrites(Optional.empty(), Optional.empty());
-            return metadata.ask(all, Answer.Rewrites.class).rows().stream()
-                    .filter(row -> row.source().kind() == RewriteSource.Kind.RESTORE)
-                    .toList();
-        } catch (StorageException e) {
-            if (e.code() != ErrorCode.WRONG_VERSION) {
-                throw e;
-            }
-            return List.of();
-        }
+        Query all = new Query.ListRewrites(Optional.empty(), Optional.empty());
+        return Answers.ifSupported(() -> metadata.ask(all, Answer.Rewrites.class).rows())
+                .orElse(List.of())
+                .stream()
+                .filter(row -> row.source().kind() == RewriteSource.Kind.RESTORE)
+                .toList();
     }
 
     /** Releases the hold of a rewrite that has ended or was replaced, if it was a restore. */

@@ -1,6 +1,5 @@
 package io.ashlar.ops.action;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -47,16 +46,11 @@ final class SnapshotHold implements AutoCloseable {
     }
 
     private static boolean place(ClusterAccess cluster, HoldRow row) {
-        try {
-            Answers.retryWhileUnavailable(
-                    () -> cluster.submit(new Command.HoldSnapshot(row, false), Answer.Done.class));
-            return true;
-        } catch (StorageException e) {
-            if (e.code() != ErrorCode.WRONG_VERSION) {
-                throw e;
-            }
-            return false;
-        }
+        Command hold = new Command.HoldSnapshot(row, false);
+        return Answers.ifSupported(() ->
+                        Answers.retryWhileUnavailable(
+                                () -> cluster.submit(hold, Answer.Done.class)))
+                .isPresent();
     }
 
     /**

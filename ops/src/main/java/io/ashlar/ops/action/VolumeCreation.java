@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -132,9 +131,11 @@ public final class VolumeCreation {
         if (settings.isEmpty() || !metadata.mayIgnoreSettings()) {
             return metadata.submit(command, Answer.Volume.class).view();
         }
-        OptionalInt level = leaderLevel();
+        Optional<Answer.Abilities> level =
+                Answers.ifSupported(
+                        () -> metadata.ask(new Query.ShowFeatureLevel(), Answer.Abilities.class));
         for (Setting setting : settings) {
-            if (level.isPresent() && level.getAsInt() < setting.feature().peerLevel()) {
+            if (level.isPresent() && level.get().events() < setting.feature().peerLevel()) {
                 throw setting.refusal().get();
             }
         }
@@ -148,17 +149,5 @@ public final class VolumeCreation {
             }
         }
         return created;
-    }
-
-    private OptionalInt leaderLevel() {
-        try {
-            return OptionalInt.of(
-                    metadata.ask(new Query.ShowFeatureLevel(), Answer.Abilities.class).events());
-        } catch (StorageException e) {
-            if (e.code() != ErrorCode.WRONG_VERSION) {
-                throw e;
-            }
-            return OptionalInt.empty();
-        }
     }
 }

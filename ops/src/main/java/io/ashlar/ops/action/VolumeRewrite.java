@@ -109,14 +109,8 @@ public final class VolumeRewrite {
      * ended one.
      */
     public boolean hasEnded(UUID requestOrAttempt) {
-        try {
-            return list(Optional.of(requestOrAttempt)).finished();
-        } catch (StorageException e) {
-            if (e.code() != ErrorCode.WRONG_VERSION) {
-                throw e;
-            }
-            return false;
-        }
+        return Answers.ifSupported(() -> list(Optional.of(requestOrAttempt)).finished())
+                .orElse(false);
     }
 
     /**
@@ -175,17 +169,12 @@ public final class VolumeRewrite {
      * continued or finished it.
      */
     boolean wasTakenOver() {
-        try {
-            Answer.Rewrites now = list(Optional.empty());
-            return now.rows().isEmpty()
-                    ? recorded
-                    : !Optional.of(now.rows().getFirst().attempt()).equals(lastAttempt);
-        } catch (StorageException e) {
-            if (e.code() != ErrorCode.WRONG_VERSION) {
-                throw e;
-            }
-            return false;
-        }
+        return Answers.ifSupported(() -> list(Optional.empty()).rows())
+                .map(rows ->
+                        rows.isEmpty()
+                                ? recorded
+                                : !Optional.of(rows.getFirst().attempt()).equals(lastAttempt))
+                .orElse(false);
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.ashlar.ops.console;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
@@ -58,9 +57,7 @@ record BackupSummary(
     /** Lists the jobs of these volumes, or all jobs. A group of an older version has none. */
     static Answer.Jobs jobs(MetadataClient metadata, List<VolumeId> volumes) {
         Answer answer = metadata.ask(new Query.ListJobs(volumes));
-        return answer instanceof Answer.Rejected(ErrorCode code, _)
-                        && code == ErrorCode.WRONG_VERSION
-                ? new Answer.Jobs(List.of(), List.of(), List.of(), 0)
-                : Answers.expect(answer, Answer.Jobs.class);
+        return Answers.ifSupported(() -> Answers.expect(answer, Answer.Jobs.class))
+                .orElse(new Answer.Jobs(List.of(), List.of(), List.of(), 0));
     }
 }
