@@ -7,7 +7,9 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.LeaseBasis;
 import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.model.Counters;
+import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.proto.Events;
+import io.ashlar.metadata.proto.Rows;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 
@@ -94,6 +96,8 @@ public final class EventCodec {
                             .setExtent(e.extent().value())
                             .setLease(IdCodec.lease(e.expected()))
                             .setMade(RowCodec.encode(e.made()));
+            case Event.TokenCreated(TokenRow token) when token.storage().isPresent() ->
+                    p.setLimitedTokenCreated(RecordMapper.encode(token, Rows.TokenRow.class));
             default -> KINDS.encode(event, p);
         }
         return p.build();
@@ -132,6 +136,9 @@ public final class EventCodec {
                             new ExtentId(p.getOverridden().getExtent()),
                             IdCodec.lease(p.getOverridden().getLease()),
                             RowCodec.decode(p.getOverridden().getMade()));
+            case LIMITED_TOKEN_CREATED ->
+                    new Event.TokenCreated(
+                            RecordMapper.decode(p.getLimitedTokenCreated(), TokenRow.class));
             case RENUMBERED, KIND_NOT_SET -> throw Parsing.unknownKind("event");
             default -> KINDS.decode(p.getKindCase(), p);
         };

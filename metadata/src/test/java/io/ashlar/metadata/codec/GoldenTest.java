@@ -199,6 +199,18 @@ class GoldenTest {
         }
     }
 
+    /** An earlier version would store the token without its limits, and then diverge. */
+    @Test
+    void aTokenWithStorageLimitsIsAKindOfItsOwn() {
+        for (Event event : Samples.events()) {
+            if (event instanceof Event.TokenCreated created) {
+                assertEquals(
+                        created.token().storage().isEmpty(),
+                        EventCodec.encode(event).hasTokenCreated());
+            }
+        }
+    }
+
     @Test
     void refusesAnEventCutShortAnywhere() {
         for (Event event : Samples.events()) {
