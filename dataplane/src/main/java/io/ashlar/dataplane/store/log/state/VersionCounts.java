@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class VersionCounts {
 
     private static final int ALL_PAGES = Integer.MAX_VALUE;
+    private static final int[] NO_BLOCKS = {};
 
     private List<SnapshotId> snapshots = List.of();
 
@@ -32,7 +33,10 @@ final class VersionCounts {
      */
     private int[] current = new int[1];
 
-    /** The old versions, by the last and then the first snapshot that needs them. */
+    /**
+     * The old versions, by the last snapshot that needs them, and then by the number of earlier
+     * ones that do. A row grows as needed, because full rows take 130 KiB for 250 snapshots.
+     */
     private int[][] old = {};
 
     /** The pages below this one are counted. */
@@ -63,7 +67,7 @@ final class VersionCounts {
     private void allocate() {
         current = new int[seqs.length + 1];
         old = new int[seqs.length][];
-        Arrays.setAll(old, last -> new int[last + 1]);
+        Arrays.fill(old, NO_BLOCKS);
         cached = null;
     }
 
@@ -113,9 +117,14 @@ final class VersionCounts {
     private void countOld(long from, long until, int blocks) {
         int first = firstFrom(from);
         int last = firstFrom(until) - 1;
-        if (first <= last) {
-            old[last][first] += blocks;
+        if (first > last || blocks == 0) {
+            return;
         }
+        int earlier = last - first;
+        if (earlier >= old[last].length) {
+            old[last] = Arrays.copyOf(old[last], Math.min(last, 2 * earlier) + 1);
+        }
+        old[last][earlier] += blocks;
     }
 
     /** Follows a change of the snapshots. */
@@ -138,9 +147,10 @@ final class VersionCounts {
         current[firstFrom(newest + 1)] += currentBefore[before.length];
         for (int last = 0; last < before.length; last++) {
             current[firstFrom(before[last])] += currentBefore[last];
-            for (int first = 0; first <= last; first++) {
-                if (oldBefore[last][first] != 0) {
-                    countOld(before[first], before[last] + 1, oldBefore[last][first]);
+            // The longest span comes first, so that a row grows only once.
+            for (int earlier = oldBefore[last].length - 1; earlier >= 0; earlier--) {
+                if (oldBefore[last][earlier] != 0) {
+                    countOld(before[last - earlier], before[last] + 1, oldBefore[last][earlier]);
                 }
             }
         }
@@ -197,16 +207,20 @@ final class VersionCounts {
 
     private List<MirrorSpace.Span> spans() {
         List<MirrorSpace.Span> spans = new ArrayList<>();
-        for (int last = 0; last <= seqs.length; last++) {
-            int[] blocks = last == seqs.length ? current : old[last];
-            for (int first = 0; first <= last; first++) {
-                if (blocks[first] > 0) {
-                    spans.add(
-                            new MirrorSpace.Span(
-                                    first, last, (long) blocks[first] << Blocks.SHIFT));
-                }
+        for (int last = 0; last < seqs.length; last++) {
+            for (int earlier = old[last].length - 1; earlier >= 0; earlier--) {
+                addSpan(spans, last - earlier, last, old[last][earlier]);
             }
         }
+        for (int first = 0; first <= seqs.length; first++) {
+            addSpan(spans, first, seqs.length, current[first]);
+        }
         return spans;
+    }
+
+    private static void addSpan(List<MirrorSpace.Span> spans, int first, int last, int blocks) {
+        if (blocks > 0) {
+            spans.add(new MirrorSpace.Span(first, last, (long) blocks << Blocks.SHIFT));
+        }
     }
 }
