@@ -12,7 +12,6 @@ import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -99,7 +98,7 @@ public final class SpaceAccounts {
 
     private VolumeSpace space(
             VolumeRow row, List<SnapshotRow> snapshots, IntFunction<ExtentRow> extents) {
-        List<VolumeSpace.Part> parts = new ArrayList<>(row.extents().size());
+        ExtentGroup.Builder groups = new ExtentGroup.Builder(snapshots);
         boolean known = true;
         for (int index = 0; index < row.extents().size(); index++) {
             ExtentId id = row.extents().get(index);
@@ -108,11 +107,12 @@ public final class SpaceAccounts {
             Optional<MirrorSpace> space =
                     count == 0 ? Optional.empty() : sizes.of(extents.apply(index));
             if (space.isPresent()) {
-                parts.add(new VolumeSpace.Part(index, count, space.get()));
+                groups.add(index, count, space.get());
             }
             known &= count == 0 || space.isPresent();
         }
         // A volume that never had a coordinator was never written.
-        return new VolumeSpace(row, snapshots, parts, known || row.lease().equals(Lease.NEVER));
+        return new VolumeSpace(
+                row, snapshots, groups.build(), known || row.lease().equals(Lease.NEVER));
     }
 }

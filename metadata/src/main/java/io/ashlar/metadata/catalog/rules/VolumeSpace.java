@@ -1,7 +1,5 @@
 package io.ashlar.metadata.catalog.rules;
 
-import io.ashlar.common.id.SnapshotId;
-import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
@@ -17,23 +15,17 @@ import java.util.function.Predicate;
  */
 public final class VolumeSpace {
 
-    /**
-     * One extent.
-     *
-     * @param copies the number of its mirrors that are counted
-     */
-    record Part(int index, int copies, MirrorSpace space) {}
-
     private final VolumeRow row;
     private final List<SnapshotRow> snapshots;
-    private final List<Part> parts;
+    private final List<ExtentGroup> extents;
     private final boolean known;
     private final long used;
 
-    VolumeSpace(VolumeRow row, List<SnapshotRow> snapshots, List<Part> parts, boolean known) {
+    VolumeSpace(
+            VolumeRow row, List<SnapshotRow> snapshots, List<ExtentGroup> extents, boolean known) {
         this.row = row;
         this.snapshots = snapshots;
-        this.parts = parts;
+        this.extents = extents;
         this.known = known;
         this.used = used(!row.deleted(), _ -> true);
     }
@@ -76,18 +68,20 @@ public final class VolumeSpace {
      * {@code current}.
      */
     public long used(boolean current, Predicate<SnapshotRow> kept) {
+        BitSet indexes = indexes(kept);
         long bytes = 0;
-        for (Part part : parts) {
-            bytes += part.copies * bytes(part, current, kept);
+        for (ExtentGroup group : extents) {
+            bytes += group.copies() * group.bytes(current, indexes);
         }
         return bytes;
     }
 
     /** Like {@link #used(boolean, Predicate)}, for one mirror. */
     public long data(boolean current, Predicate<SnapshotRow> kept) {
+        BitSet indexes = indexes(kept);
         long bytes = 0;
-        for (Part part : parts) {
-            bytes += bytes(part, current, kept);
+        for (ExtentGroup group : extents) {
+            bytes += group.bytes(current, indexes);
         }
         return bytes;
     }
@@ -98,39 +92,20 @@ public final class VolumeSpace {
      */
     long unreportedData() {
         long bytes = 0;
-        for (SnapshotRow snapshot : snapshots) {
-            if (!known
-                    || parts.stream()
-                            .anyMatch(part ->
-                                    includes(snapshot, part)
-                                            && !part.space.snapshots().contains(snapshot.id()))) {
-                bytes += snapshot.sizeBytes();
+        for (int i = 0; i < snapshots.size(); i++) {
+            int index = i;
+            if (!known || extents.stream().anyMatch(group -> group.unreported(index))) {
+                bytes += snapshots.get(i).sizeBytes();
             }
         }
         return bytes;
     }
 
-    /** A snapshot lacks the extents that were added after it. */
-    private static boolean includes(SnapshotRow snapshot, Part part) {
-        return snapshot.cuts().isEmpty() || part.index < snapshot.cuts().size();
-    }
-
-    private long bytes(Part part, boolean current, Predicate<SnapshotRow> kept) {
-        List<SnapshotId> reported = part.space.snapshots();
-        BitSet needed = new BitSet();
-        needed.set(reported.size(), current);
-        for (SnapshotRow snapshot : snapshots) {
-            if (kept.test(snapshot) && includes(snapshot, part)) {
-                int position = reported.indexOf(snapshot.id());
-                // A snapshot that is newer than the report has the report's current content.
-                needed.set(position < 0 ? reported.size() : position);
-            }
+    private BitSet indexes(Predicate<SnapshotRow> wanted) {
+        BitSet indexes = new BitSet(snapshots.size());
+        for (int i = 0; i < snapshots.size(); i++) {
+            indexes.set(i, wanted.test(snapshots.get(i)));
         }
-        long bytes = 0;
-        for (MirrorSpace.Span span : part.space.spans()) {
-            int next = needed.nextSetBit(span.first());
-            bytes += next >= 0 && next <= span.last() ? span.bytes() : 0;
-        }
-        return bytes;
+        return indexes;
     }
 }
