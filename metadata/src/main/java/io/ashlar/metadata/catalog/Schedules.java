@@ -50,6 +50,7 @@ public final class Schedules {
     private final Map<Long, ScheduleRow> settled = new HashMap<>();
     private final Map<DeviceId, Long> reclaimedAt = new HashMap<>();
     private final Map<SnapshotId, Long> planned = new HashMap<>();
+    private final QuotaCheckQueue quotaChecks = new QuotaCheckQueue();
 
     /** Creates a scheduler without state. */
     public Schedules() {}
@@ -72,6 +73,7 @@ public final class Schedules {
             TablesView tables, Map<ServerId, ServerReport> reports, long now, long nanos) {
         List<ScheduleRow> schedules = tables.schedules().rows();
         List<Command> due = new ArrayList<>();
+        List<ScheduleRow> runs = new ArrayList<>();
         Set<Long> inFlight = inFlight(tables, nanos, due);
         HoldRule holds = HoldRule.withoutClock(tables);
         for (ScheduleRow schedule : schedules) {
@@ -90,8 +92,11 @@ public final class Schedules {
                 }
             }
             if (schedule.due(now)) {
-                due.add(new Command.FireSchedule(schedule.id(), schedule.moment(now), now));
+                runs.add(schedule);
             }
+        }
+        for (ScheduleRow schedule : quotaChecks.admit(tables, runs, nanos)) {
+            due.add(new Command.FireSchedule(schedule.id(), schedule.moment(now), now));
         }
         reclaimSpace(tables, reports, nanos, due);
         return due;

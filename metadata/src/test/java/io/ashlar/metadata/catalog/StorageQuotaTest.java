@@ -10,26 +10,36 @@ import static io.ashlar.metadata.catalog.Cluster.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.rules.SpaceAccounts;
 import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.catalog.rules.VolumeSpace;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.PrefixUsage;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.VolumePolicy;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -55,26 +65,28 @@ class StorageQuotaTest {
     /** Reports that every volume was written in full before and after each of its snapshots. */
     private void report() {
         for (int n = 1; n <= 3; n++) {
-            List<MirrorSpace> spaces = new ArrayList<>();
-            for (LocationRow at : cluster.tables.locations().rows()) {
-                VolumeId volume = cluster.tables.extents().get(at.extent()).orElseThrow().volume();
-                List<SnapshotId> ids =
-                        Views.snapshots(cluster.tables, volume).stream()
-                                .map(SnapshotRow::id)
-                                .toList();
-                if (at.server().equals(server(n))) {
-                    spaces.add(
-                            new MirrorSpace(
-                                    at.mirror(),
-                                    true,
-                                    ids,
-                                    IntStream.rangeClosed(0, ids.size())
-                                            .mapToObj(i -> new MirrorSpace.Span(i, i, GIB))
-                                            .toList()));
-                }
-            }
-            cluster.catalog.ask(new Query.ReportSizes(server(n), 1, 0, spaces, List.of(device(n))));
+            cluster.catalog.ask(sizes(n));
         }
+    }
+
+    private Query.ReportSizes sizes(int n) {
+        List<MirrorSpace> spaces = new ArrayList<>();
+        for (LocationRow at : cluster.tables.locations().rows()) {
+            VolumeId volume = cluster.tables.extents().get(at.extent()).orElseThrow().volume();
+            List<SnapshotId> ids =
+                    Views.snapshots(cluster.tables, volume).stream().map(SnapshotRow::id).toList();
+            if (at.server().equals(server(n))) {
+                spaces.add(
+                        new MirrorSpace(
+                                at.mirror(),
+                                true,
+                                ids,
+                                IntStream.rangeClosed(0, ids.size())
+                                        .mapToObj(i -> new MirrorSpace.Span(i, i, GIB))
+                                        .toList()));
+            }
+        }
+        return new Query.ReportSizes(server(n), 1, 0, spaces, List.of(device(n)));
     }
 
     private void assertOverQuota(String cause, Command command) {
@@ -185,6 +197,120 @@ class StorageQuotaTest {
         cluster.accepted(new Command.DeleteSnapshot("q-1", "manual"));
         assertEquals("", fire(volume));
         assertEquals("", fire(volume));
+    }
+
+    private List<ScheduleRow> schedules(String prefix, int count) {
+        for (int i = 0; i < count; i++) {
+            cluster.make(prefix + i);
+            cluster.accepted(new Command.SetSchedule(List.of(prefix + i), new Period(3600), 0, 1));
+        }
+        return cluster.tables.schedules().rows();
+    }
+
+    private Command run(ScheduleRow row) {
+        return new Command.FireSchedule(row.id(), row.moment(cluster.now), cluster.now);
+    }
+
+    private List<String> failures() {
+        return cluster.tables.schedules().rows().stream().map(ScheduleRow::failure).toList();
+    }
+
+    @Test
+    void theNumberOfSnapshotsHoldsForSchedulesThatRunTogether() {
+        token(0, 2, 0);
+        List<ScheduleRow> rows = schedules("q-", 8);
+        assertEquals(2, applied(i -> run(rows.get(i))));
+    }
+
+    @Test
+    void schedulesThatFillTheQuotaExactlyGoOnReplacingTheirSnapshots() {
+        token(0, 2, 0);
+        List<ScheduleRow> rows = schedules("q-", 2);
+        for (int hour = 0; hour < 2; hour++) {
+            cluster.now += 3_600_000;
+            rows.forEach(row -> cluster.accepted(run(row)));
+            assertEquals(List.of("", ""), failures());
+        }
+    }
+
+    @Test
+    void aScheduleGetsTheLastSnapshotWhileAnotherReplacesOne() {
+        token(0, 2, 0);
+        List<ScheduleRow> rows = schedules("q-", 2);
+        cluster.accepted(run(rows.getFirst()));
+        cluster.now += 3_600_000;
+        rows.forEach(row -> cluster.accepted(run(row)));
+        assertEquals(List.of("", ""), failures());
+    }
+
+    @Test
+    void theFailureOfAScheduleOmitsWhatOtherVolumesUse() {
+        token(0, 1, 0);
+        cluster.snapshot(cluster.make("q-other"));
+        cluster.accepted(run(schedules("q-tenant-", 1).getFirst()));
+        assertEquals(
+                List.of("token 't' has a quota of 1 snapshots: delete snapshots or volumes first"),
+                failures());
+    }
+
+    @Test
+    void aLateRunWaitsForTheSizesForHalfAPeriod() {
+        token(0, 0, 1);
+        ScheduleRow row = schedules("q-", 1).getFirst();
+        cluster.snapshot(row.volumes().getFirst());
+        cluster.now = row.next(cluster.now) + 600_000;
+        cluster.refused(ErrorCode.UNAVAILABLE, run(row));
+        cluster.now += 1_200_000;
+        cluster.accepted(run(row));
+        assertTrue(failures().getFirst().contains("cannot be checked"));
+    }
+
+    /** Each check reads all volumes of the prefix. No run is applied here, so all stay due. */
+    @Test
+    void theRunsThatNeedAQuotaCheckTakeTurns() {
+        token(0, 0, 1000);
+        ScheduleRow unlimited = schedules("other-", 1).getFirst();
+        Set<Command> missing =
+                schedules("q-", 100).stream()
+                        .map(this::run)
+                        .collect(Collectors.toCollection(HashSet::new));
+        Schedules task = new Schedules();
+        for (long second = 0; second < 2; second++) {
+            List<Command> due =
+                    task.due(
+                            cluster.tables,
+                            Map.of(),
+                            cluster.now,
+                            Duration.ofSeconds(second).toNanos());
+            assertEquals(51, due.size());
+            assertTrue(due.contains(run(unlimited)));
+            due.forEach(missing::remove);
+        }
+        assertEquals(Set.of(), missing);
+    }
+
+    /** The figures of each snapshot are separate sums, so a sum must not visit every extent. */
+    @Test
+    void theExtentsOfAVolumeAreAddedUpOnce() {
+        VolumeId volume = cluster.make("q-1");
+        SnapshotId small = cluster.snapshot(volume, "small");
+        long extent = cluster.row(volume).extentBytes();
+        cluster.accepted(new Command.GrowVolume(volume, 4 * extent));
+        cluster.snapshot(volume, "large");
+        VolumeSpace space = SpaceAccounts.of(cluster.tables, reported()).volume(volume);
+        List<SnapshotRow> asked = new ArrayList<>();
+        assertEquals(4 * 2 * GIB + GIB, space.data(true, asked::add));
+        assertEquals(space.snapshots(), asked);
+        assertEquals(3 * GIB, space.used(false, row -> row.id().equals(small)));
+    }
+
+    private Map<ServerId, ServerReport> reported() {
+        Reachability leader = new Reachability();
+        for (int n = 1; n <= 3; n++) {
+            leader.heard(new Query.Heartbeat(server(n), 1, Cluster.ABLE));
+            leader.heard(sizes(n));
+        }
+        return leader.reports(cluster.tables);
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.rules.StorageQuotaRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.SnapshotKey;
@@ -64,6 +65,9 @@ final class ScheduleChanges {
                 tables.schedules().get(e.schedule()).filter(row -> row.lastMillis() != e.moment());
         if (schedule.isEmpty() || !SnapshotChanges.fit(tables, e.expected(), e.snapshots())) {
             return new Stale("schedule " + e.schedule() + ", the id counters or a volume changed");
+        }
+        if (StorageQuotaRule.exceededWhenApplied(tables, schedule.get(), e)) {
+            return new Stale("a quota no longer allows the snapshots of schedule " + e.schedule());
         }
         tables.schedules().put(e.schedule(), schedule.get().at(e.moment()));
         SnapshotChanges.put(tables, e.snapshots());

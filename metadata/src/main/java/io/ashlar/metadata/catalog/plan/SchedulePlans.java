@@ -33,7 +33,10 @@ final class SchedulePlans {
     private static final long DAY = Duration.ofDays(1).toSeconds();
     private static final long MAX_PERIOD_SECONDS = 366 * DAY;
 
-    /** How long a run waits for the sizes that a quota needs, before it is recorded as failed. */
+    /**
+     * A run waits for the sizes that a quota needs for half its period, and at least this long. It
+     * is then recorded as failed.
+     */
     private static final Duration SIZES_TIMEOUT = Duration.ofSeconds(30);
 
     private SchedulePlans() {}
@@ -171,13 +174,14 @@ final class SchedulePlans {
                     SnapshotPlans.rows(tables, leader, wanted, c.now(), true).stream()
                             .map(row -> row.of(schedule.id()))
                             .toList();
-            Event fired =
+            Event.ScheduleFired fired =
                     new Event.ScheduleFired(
                             schedule.id(), c.moment(), tables.cluster().next(), rows);
             try {
                 StorageQuotaRule.checkSchedule(tables, leader, schedule, fired);
             } catch (Refusal refusal) {
-                if (c.now() - c.moment() < SIZES_TIMEOUT.toMillis()) {
+                long halfPeriod = Duration.ofSeconds(schedule.every().seconds()).toMillis() / 2;
+                if (c.now() - c.moment() < Math.max(halfPeriod, SIZES_TIMEOUT.toMillis())) {
                     throw refusal;
                 }
                 return new Proposed(

@@ -17,17 +17,20 @@ import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongFunction;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Checks a token's limits on stored bytes and snapshots. Writes are never refused for a quota, so a
@@ -43,8 +46,15 @@ public final class StorageQuotaRule {
     private final TokenRow token;
     private final SpaceAccounts accounts;
 
+    /** The schedule whose run is checked, if any. */
+    private final Optional<ScheduleRow> schedule;
+
     private StorageQuotaRule(
-            TablesView tables, Map<ServerId, ServerReport> reports, TokenRow token) {
+            TablesView tables,
+            Map<ServerId, ServerReport> reports,
+            TokenRow token,
+            Optional<ScheduleRow> schedule) {
+        this.schedule = schedule;
         this.tables = tables;
         this.token = token;
         this.accounts = SpaceAccounts.of(tables, reports);
@@ -55,7 +65,7 @@ public final class StorageQuotaRule {
      * on sizes that have not been reported yet.
      */
     public static void check(TablesView tables, LeaderView leader, TokenRow token, Event change) {
-        refusal(tables, leader.reports(), token, change, Set.of())
+        refusal(tables, leader.reports(), token, change, Optional.empty())
                 .ifPresent(why -> {
                     throw new Refusal(why);
                 });
@@ -66,13 +76,36 @@ public final class StorageQuotaRule {
      * concurrent changes are planned without each other.
      */
     public static boolean exceededWhenApplied(TablesView tables, TokenRow token, Event change) {
-        TokenRow counted =
-                token.withStorage(
-                        new StorageQuota(
-                                token.limits().storedBytes(), token.limits().snapshots(), 0));
-        return refusal(tables, Map.of(), counted, change, Set.of())
+        return refusal(tables, Map.of(), withExactLimit(token, change), change, Optional.empty())
                 .filter(why -> why.code() == ErrorCode.OVER_QUOTA)
                 .isPresent();
+    }
+
+    /**
+     * Like {@link #exceededWhenApplied(TablesView, TokenRow, Event)}, for the run of a schedule.
+     */
+    public static boolean exceededWhenApplied(
+            TablesView tables, ScheduleRow schedule, Event.ScheduleFired fired) {
+        return scheduleRefusal(
+                        tables,
+                        schedule,
+                        fired,
+                        token ->
+                                refusal(
+                                        tables,
+                                        Map.of(),
+                                        withExactLimit(token, fired),
+                                        fired,
+                                        Optional.of(schedule)))
+                .isPresent();
+    }
+
+    /** Keeps only the limit to which the change adds an amount that the tables show. */
+    private static TokenRow withExactLimit(TokenRow token, Event change) {
+        return token.withStorage(
+                change instanceof Event.SnapshotsPlanned || change instanceof Event.ScheduleFired
+                        ? new StorageQuota(0, token.limits().snapshots(), 0)
+                        : new StorageQuota(token.limits().storedBytes(), 0, 0));
     }
 
     /**
@@ -80,41 +113,90 @@ public final class StorageQuotaRule {
      * tokens could take them. The snapshots that the new ones replace do not count.
      */
     public static void checkSchedule(
-            TablesView tables, LeaderView leader, ScheduleRow schedule, Event fired) {
+            TablesView tables, LeaderView leader, ScheduleRow schedule, Event.ScheduleFired fired) {
+        scheduleRefusal(
+                        tables,
+                        schedule,
+                        fired,
+                        token ->
+                                refusal(
+                                        tables,
+                                        leader.reports(),
+                                        token,
+                                        fired,
+                                        Optional.of(schedule)))
+                .ifPresent(why -> {
+                    throw new Refusal(why);
+                });
+    }
+
+    private static Optional<Answer.Rejected> scheduleRefusal(
+            TablesView tables,
+            ScheduleRow schedule,
+            Event.ScheduleFired fired,
+            Function<TokenRow, Optional<Answer.Rejected>> check) {
         List<TokenRow> tokens = tables.tokens().rows();
-        List<String> names = schedule.volumes().stream().map(id -> Views.name(tables, id)).toList();
+        for (String prefix : limitedPrefixes(tables, tokens, schedule)) {
+            // The event's time makes planning and applying choose the same tokens.
+            Iterator<TokenRow> candidates =
+                    inForce(tokens, prefix, fired.snapshots().getFirst().atMillis()).iterator();
+            while (candidates.hasNext()) {
+                Optional<Answer.Rejected> refusal = check.apply(candidates.next());
+                if (refusal.isEmpty()) {
+                    break;
+                }
+                if (!candidates.hasNext()) {
+                    return refusal;
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the prefixes of those tokens that limit what one of a schedule's volumes stores. */
+    public static List<String> limitedPrefixes(
+            TablesView tables, List<TokenRow> tokens, ScheduleRow schedule) {
         List<String> prefixes =
                 tokens.stream()
-                        .filter(token ->
-                                token.storage().isPresent()
-                                        && names.stream().anyMatch(token::covers))
+                        .filter(token -> token.storage().isPresent())
                         .map(TokenRow::prefix)
                         .distinct()
                         .toList();
-        for (String prefix : prefixes) {
-            Set<SnapshotKey> replaced = replaced(tables, schedule);
-            List<Optional<Answer.Rejected>> refusals =
-                    inForce(tokens, prefix, leader.clockMillis()).stream()
-                            .map(token -> refusal(tables, leader.reports(), token, fired, replaced))
-                            .toList();
-            if (!refusals.isEmpty() && refusals.stream().allMatch(Optional::isPresent)) {
-                throw new Refusal(refusals.getLast().orElseThrow());
-            }
+        if (prefixes.isEmpty()) {
+            return prefixes;
         }
+        List<String> names = schedule.volumes().stream().map(id -> Views.name(tables, id)).toList();
+        return prefixes.stream()
+                .filter(prefix -> names.stream().anyMatch(name -> name.startsWith(prefix)))
+                .toList();
     }
 
-    private static Set<SnapshotKey> replaced(TablesView tables, ScheduleRow schedule) {
-        Set<SnapshotKey> replaced = new HashSet<>();
-        for (VolumeId volume : schedule.volumes()) {
-            List<SnapshotRow> own =
-                    Views.namedSnapshots(tables, volume).stream()
-                            .filter(row -> row.schedule() == schedule.id())
-                            .toList();
-            if (own.size() == schedule.keep() && own.getFirst().heirs() == 0) {
-                replaced.add(own.getFirst().key());
-            }
-        }
-        return replaced;
+    /**
+     * Returns a schedule's oldest snapshot of a volume, if it has exactly {@code count} and no
+     * clone keeps that one.
+     */
+    private static Optional<SnapshotRow> oldest(VolumeSpace volume, long schedule, int count) {
+        List<SnapshotRow> own =
+                volume.snapshots().stream()
+                        .filter(row -> row.schedule() == schedule && !row.deleted())
+                        .toList();
+        return own.size() == count
+                ? own.stream().findFirst().filter(row -> row.heirs() == 0)
+                : Optional.empty();
+    }
+
+    /**
+     * Returns the snapshots that the latest runs of schedules have replaced, and that are about to
+     * be deleted.
+     */
+    private Stream<SnapshotKey> expiring(VolumeSpace volume) {
+        return volume.snapshots().stream()
+                .map(SnapshotRow::schedule)
+                .filter(id -> id != 0)
+                .distinct()
+                .flatMap(id -> tables.schedules().get(id).stream())
+                .flatMap(row -> oldest(volume, row.id(), row.keep() + 1).stream())
+                .map(SnapshotRow::key);
     }
 
     /**
@@ -160,7 +242,8 @@ public final class StorageQuotaRule {
         }
         if (token.storage().isPresent()) {
             SpaceTotal total = new SpaceTotal();
-            new StorageQuotaRule(tables, leader.reports(), token).forEachVolume(total::add);
+            new StorageQuotaRule(tables, leader.reports(), token, Optional.empty())
+                    .forEachVolume(total::add);
             StorageQuota used = total.charged();
             checkNew(
                     token,
@@ -210,14 +293,14 @@ public final class StorageQuotaRule {
             Map<ServerId, ServerReport> reports,
             TokenRow token,
             Event change,
-            Set<SnapshotKey> replaced) {
+            Optional<ScheduleRow> schedule) {
         if (token.storage().isEmpty()) {
             return Optional.empty();
         }
-        StorageQuotaRule rule = new StorageQuotaRule(tables, reports, token);
+        StorageQuotaRule rule = new StorageQuotaRule(tables, reports, token, schedule);
         return switch (change) {
-            case Event.SnapshotsPlanned e -> rule.withSnapshots(e.snapshots(), replaced);
-            case Event.ScheduleFired e -> rule.withSnapshots(e.snapshots(), replaced);
+            case Event.SnapshotsPlanned e -> rule.withSnapshots(e.snapshots());
+            case Event.ScheduleFired e -> rule.withSnapshots(e.snapshots());
             case Event.VolumeCreated e ->
                     rule.withMore(e.volume().sizeBytes() * e.volume().policy().mirrors(), 0);
             case Event.VolumeGrown e when tables.volumes().get(e.volume()).isPresent() ->
@@ -272,17 +355,13 @@ public final class StorageQuotaRule {
     }
 
     private Optional<Answer.Rejected> withMore(long bytes, long unreported) {
-        long limit = token.limits().storedBytes();
-        return limit == 0
-                ? Optional.empty()
-                : compare(
-                        new StorageQuota(limit, 0, 0),
-                        new StorageQuota(bytes, 0, 0),
-                        new StorageQuota(unreported, 0, 0));
+        return compare(
+                new StorageQuota(token.limits().storedBytes(), 0, 0),
+                new StorageQuota(bytes, 0, 0),
+                new StorageQuota(unreported, 0, 0));
     }
 
-    private Optional<Answer.Rejected> withSnapshots(
-            List<SnapshotRow> planned, Set<SnapshotKey> replaced) {
+    private Optional<Answer.Rejected> withSnapshots(List<SnapshotRow> planned) {
 
         Map<VolumeId, Long> counts =
                 planned.stream()
@@ -295,24 +374,27 @@ public final class StorageQuotaRule {
                     .filter(row -> token.covers(row.name()))
                     .isPresent()) {
                 VolumeSpace volume = accounts.volume(entry.getKey());
-                long count = entry.getValue();
-                Predicate<SnapshotRow> stays = row -> !replaced.contains(row.key());
-                long data = volume.data(true, stays) - volume.data(false, _ -> true);
+                Optional<SnapshotRow> replaced =
+                        schedule.flatMap(row -> oldest(volume, row.id(), row.keep()));
+                long data =
+                        volume.data(true, row -> replaced.filter(row::sameAs).isEmpty())
+                                - volume.data(false, _ -> true);
                 more =
                         more.plus(
-                                charge(
-                                        volume,
-                                        count
-                                                - volume.snapshots().stream()
-                                                        .filter(stays.negate())
-                                                        .count(),
-                                        data));
+                                charge(volume, entry.getValue() - replaced.stream().count(), data));
                 unreported =
                         unreported.plus(
                                 charge(volume, 0, volume.known() ? 0 : volume.row().sizeBytes()));
             }
         }
-        return compare(token.limits(), more, unreported);
+        StorageQuota limits = token.limits();
+        return compare(
+                new StorageQuota(
+                        limits.storedBytes(),
+                        more.snapshots() > 0 ? limits.snapshots() : 0,
+                        limits.snapshotBytes()),
+                more,
+                unreported);
     }
 
     private static StorageQuota charge(VolumeSpace volume, long snapshots, long data) {
@@ -325,28 +407,38 @@ public final class StorageQuotaRule {
      */
     private Optional<Answer.Rejected> compare(
             StorageQuota limit, StorageQuota more, StorageQuota unreported) {
+        if (limit.equals(StorageQuota.NONE)) {
+            return Optional.empty();
+        }
         SpaceTotal total = new SpaceTotal();
-        forEachVolume(total::add);
+        List<SnapshotKey> expiring = new ArrayList<>();
+        forEachVolume(volume -> {
+            total.add(volume);
+            if (schedule.isPresent() && limit.snapshots() > 0) {
+                expiring(volume).forEach(expiring::add);
+            }
+        });
         StorageQuota used = total.charged();
         StorageQuota after = used.plus(more);
-        if (exceeds(after.snapshots(), limit.snapshots())) {
+        if (exceeds(after.snapshots() - expiring.size(), limit.snapshots())) {
             return overQuota(
-                    "%d snapshots; %d exist, and this request adds %d"
-                            .formatted(limit.snapshots(), used.snapshots(), more.snapshots()));
+                    limit.snapshots() + " snapshots",
+                    "%d exist, and this request adds %d"
+                            .formatted(used.snapshots(), more.snapshots()));
         }
         if (exceeds(after.storedBytes(), limit.storedBytes())) {
             return overQuota(
-                    "%s of stored bytes; its volumes, mirrors and snapshots can store %s already, and this request needs %s more"
+                    new ByteSize(limit.storedBytes()) + " of stored bytes",
+                    "its volumes, mirrors and snapshots can store %s already, and this request needs %s more"
                             .formatted(
-                                    new ByteSize(limit.storedBytes()),
                                     new ByteSize(used.storedBytes()),
                                     new ByteSize(Math.max(0, more.storedBytes()))));
         }
         if (exceeds(after.snapshotBytes(), limit.snapshotBytes())) {
             return overQuota(
-                    "%s of data in snapshots; they hold %s, and this request needs %s more"
+                    new ByteSize(limit.snapshotBytes()) + " of data in snapshots",
+                    "they hold %s, and this request needs %s more"
                             .formatted(
-                                    new ByteSize(limit.snapshotBytes()),
                                     new ByteSize(used.snapshotBytes()),
                                     new ByteSize(Math.max(0, more.snapshotBytes()))));
         }
@@ -361,7 +453,9 @@ public final class StorageQuotaRule {
                 : Optional.empty();
     }
 
-    private Optional<Answer.Rejected> overQuota(String detail) {
+    /** A schedule's failure omits the use, because a token with a longer prefix may read it. */
+    private Optional<Answer.Rejected> overQuota(String limit, String use) {
+        String detail = schedule.isPresent() ? limit : limit + "; " + use;
         return Optional.of(
                 new Answer.Rejected(
                         ErrorCode.OVER_QUOTA,
