@@ -63,8 +63,8 @@ public interface ObjectStore extends AutoCloseable {
     }
 
     /**
-     * Limits the retries of a failing request to about a minute whenever other work waits for the
-     * caller. A store that does not retry ignores this.
+     * Limits the retries of a failing request to about two minutes whenever other work waits for
+     * the caller. A store that does not retry ignores this.
      */
     @Internal
     default void shortenRetriesWhile(BooleanSupplier othersWait) {}

@@ -120,7 +120,7 @@ final class Retries {
         }
     }
 
-    /** Ends the long window after the stall limit whenever the condition is true. */
+    /** Ends the long window after twice the stall limit whenever the condition is true. */
     void shortenWhile(BooleanSupplier condition) {
         othersWait = condition;
     }
@@ -154,7 +154,7 @@ final class Retries {
         boolean timed = !longWindow || maxAttempts.isEmpty();
         if (attempts >= maxAttempts.orElse(Integer.MAX_VALUE)
                 || (timed && failing.plus(delay).compareTo(window) > 0)
-                || (failing.compareTo(limits.stall()) >= 0 && othersWait.getAsBoolean())) {
+                || yieldsToOthers(attempts, failing)) {
             givenUp = true;
             throw new StorageException(
                     failure.code(),
@@ -171,6 +171,13 @@ final class Retries {
             warnings.accept("%s; retrying after attempt %d".formatted(failure.message(), attempts));
         }
         return delay;
+    }
+
+    /** A single stall may be the fault of its connection, so it is always retried. */
+    private boolean yieldsToOthers(int attempts, Duration failing) {
+        return attempts > 1
+                && failing.compareTo(limits.stall().multipliedBy(2)) >= 0
+                && othersWait.getAsBoolean();
     }
 
     private synchronized boolean isWarningDue() {

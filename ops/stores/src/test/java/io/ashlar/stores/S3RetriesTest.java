@@ -150,7 +150,7 @@ class S3RetriesTest extends OnBucket {
     }
 
     @Test
-    void givesUpAfterTheStallLimitWhileOtherWorkWaits() {
+    void givesUpEarlyWhileOtherWorkWaits() {
         Retries retries =
                 new Retries(
                         limits(FOREVER, FOREVER, INSTANT),
@@ -159,9 +159,18 @@ class S3RetriesTest extends OnBucket {
                         () -> {},
                         _ -> {});
         AtomicInteger checks = new AtomicInteger();
-        retries.shortenWhile(() -> checks.incrementAndGet() == 3);
+        retries.shortenWhile(() -> checks.incrementAndGet() == 2);
 
         fails(ErrorCode.UNAVAILABLE, () -> sendFailing(retries), "after attempt 3 ");
+    }
+
+    @Test
+    void retriesOneStallAlsoWhileOtherWorkWaits() {
+        open().write("a", DATA);
+        ObjectStore store = open(limits(FOREVER, FOREVER, SECOND));
+        store.shortenRetriesWhile(() -> true);
+        server.next(1, half(DATA.length, _ -> server.stall()));
+        assertArrayEquals(DATA, store.read("a"));
     }
 
     @Test
