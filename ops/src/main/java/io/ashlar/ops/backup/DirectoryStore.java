@@ -48,7 +48,10 @@ final class DirectoryStore implements ObjectStore {
     private static final int CHUNK_BYTES = 1 << 20;
 
     private static final int MAX_SYNC_BYTES = 16 << 20;
-    private static final Duration SLOW_SYNC = Duration.ofSeconds(2);
+    private static final int MAX_SYNC_GROWTH = 4;
+
+    /** How long a sync should take at most. It leaves a margin for a store that slows down. */
+    private static final Duration SYNC_TIME = FileRequests.Limits.DEFAULT.stall().dividedBy(3);
 
     private final Path root;
 
@@ -202,7 +205,7 @@ final class DirectoryStore implements ObjectStore {
                     FileRequests.step();
                     at += out.write(chunk(bytes, at));
                     if (at - synced >= syncBytes && at < bytes.length) {
-                        syncPart(out);
+                        syncPart(out, at - synced);
                         synced = at;
                     }
                 }
@@ -215,12 +218,20 @@ final class DirectoryStore implements ObjectStore {
         }
     }
 
-    private void syncPart(FileChannel out) throws IOException {
+    private void syncPart(FileChannel out, int bytes) throws IOException {
         long startNanos = System.nanoTime();
         out.force(false);
-        boolean slow = System.nanoTime() - startNanos > SLOW_SYNC.toNanos();
-        int before = syncBytes;
-        syncBytes = Math.clamp(slow ? before / 2 : 2L * before, CHUNK_BYTES, MAX_SYNC_BYTES);
+        syncBytes = nextSyncBytes(bytes, Duration.ofNanos(System.nanoTime() - startNanos));
+    }
+
+    /**
+     * Returns the bytes that fit into {@link #SYNC_TIME} at the rate of the last sync. If the time
+     * of a sync is mostly latency, the rate grows with the size, so syncs become rarer.
+     */
+    static int nextSyncBytes(int bytes, Duration took) {
+        long fitting = bytes * SYNC_TIME.toMillis() / Math.max(1, took.toMillis());
+        return Math.clamp(
+                Math.min(fitting, (long) MAX_SYNC_GROWTH * bytes), CHUNK_BYTES, MAX_SYNC_BYTES);
     }
 
     /**

@@ -10,7 +10,9 @@ import io.ashlar.common.objects.ObjectStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,5 +69,33 @@ class DirectoryStoreTest {
                     ErrorCode.UNAVAILABLE, assertThrows(StorageException.class, request).code());
         }
         assertFalse(Files.exists(root));
+    }
+
+    /**
+     * The MiB before each of a store's first syncs, if a sync takes a fixed time and a time for
+     * each MiB.
+     */
+    private static List<Integer> syncSizes(Duration latency, Duration perMib) {
+        return Stream.iterate(
+                        1 << 20,
+                        bytes ->
+                                DirectoryStore.nextSyncBytes(
+                                        bytes, latency.plus(perMib.multipliedBy(bytes >> 20))))
+                .limit(5)
+                .map(bytes -> bytes >> 20)
+                .toList();
+    }
+
+    @Test
+    void aStoreWithSlowSyncsIsNotSyncedMoreOften() {
+        assertEquals(List.of(1, 4, 16, 16, 16), syncSizes(Duration.ofSeconds(3), Duration.ZERO));
+        assertEquals(List.of(1, 2, 4, 8, 16), syncSizes(Duration.ofSeconds(10), Duration.ZERO));
+        assertEquals(List.of(1, 4, 16, 16, 16), syncSizes(Duration.ZERO, Duration.ZERO));
+    }
+
+    @Test
+    void aStoreWithLowThroughputIsSyncedBeforeItLooksHung() {
+        assertEquals(List.of(1, 4, 4, 4, 4), syncSizes(Duration.ZERO, Duration.ofSeconds(5)));
+        assertEquals(4 << 20, DirectoryStore.nextSyncBytes(13 << 20, Duration.ofSeconds(65)));
     }
 }
