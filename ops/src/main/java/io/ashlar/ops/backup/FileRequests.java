@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * progress or if the caller is interrupted. Thread-safe.
  *
  * <p>An abandoned request fails at its next {@link #step}, so at most the system call in progress
- * takes effect late. Until then, it keeps new requests to the same path from starting, which bounds
+ * takes effect late. For a time, it keeps new requests to the same path from starting, which limits
  * the number of blocked threads. A change does not block reads, because a frozen file system can
  * still be read.
  */
@@ -34,10 +34,28 @@ final class FileRequests implements InterceptedStore.Interceptor {
      * @param stall the time without progress after which a request fails
      * @param retryAfter the time after which an abandoned request no longer blocks new ones,
      *     because the file system may have been replaced
-     * @param maxAbandoned the number of abandoned requests that block new ones however old they are
+     * @param maxAbandoned the number of abandoned requests from which {@code slowRetryAfter}
+     *     applies instead
+     * @param slowRetryAfter doubles with every 16 further abandoned requests, so that a store that
+     *     hangs for ten years blocks about 250 threads
      */
-    record Limits(Duration stall, Duration retryAfter, int maxAbandoned) {
-        static final Limits DEFAULT = new Limits(Duration.ofSeconds(60), Duration.ofMinutes(5), 64);
+    record Limits(Duration stall, Duration retryAfter, int maxAbandoned, Duration slowRetryAfter) {
+        static final Limits DEFAULT =
+                new Limits(
+                        Duration.ofSeconds(60), Duration.ofMinutes(5), 64, Duration.ofMinutes(10));
+
+        private static final int REQUESTS_PER_DOUBLING = 16;
+        private static final int MAX_DOUBLINGS = 20;
+
+        /** How long each of so many abandoned requests blocks new ones. */
+        Duration blockingTime(int abandoned) {
+            if (abandoned < maxAbandoned) {
+                return retryAfter;
+            }
+            int doublings =
+                    Math.min(MAX_DOUBLINGS, (abandoned - maxAbandoned) / REQUESTS_PER_DOUBLING);
+            return slowRetryAfter.multipliedBy(1L << doublings);
+        }
     }
 
     private static final class Request {
@@ -122,7 +140,7 @@ final class FileRequests implements InterceptedStore.Interceptor {
                         .toList();
         for (Request earlier : blocking) {
             Duration idle = earlier.idle();
-            if ((idle.compareTo(limits.retryAfter) < 0 || blocking.size() >= limits.maxAbandoned)
+            if (idle.compareTo(limits.blockingTime(blocking.size())) < 0
                     && !earlier.ended.await(
                             limits.stall.minus(idle).toNanos(), TimeUnit.NANOSECONDS)) {
                 throw stalled();

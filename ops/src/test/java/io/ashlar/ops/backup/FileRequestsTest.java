@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,7 +39,7 @@ class FileRequestsTest {
 
     private FileRequests requests(Duration stall, Duration retryAfter) {
         return new FileRequests(
-                "the store", directory, new FileRequests.Limits(stall, retryAfter, 3));
+                "the store", directory, new FileRequests.Limits(stall, retryAfter, 3, FOREVER));
     }
 
     private boolean hang() {
@@ -58,7 +59,8 @@ class FileRequestsTest {
         Duration stall = Duration.ofMillis(500);
         try (HangingFile _ = new HangingFile(directory.resolve("root"))) {
             assertStalls(() ->
-                    DirectoryStore.open(directory, new FileRequests.Limits(stall, FOREVER, 3))
+                    DirectoryStore.open(
+                                    directory, new FileRequests.Limits(stall, FOREVER, 3, FOREVER))
                             .read("root"));
         }
     }
@@ -115,6 +117,24 @@ class FileRequestsTest {
         }
         started.acquire(3);
         assertEquals(0, started.availablePermits());
+    }
+
+    @Test
+    void aReplacedFileSystemIsUsedAlthoughManyRequestsStayBlocked() {
+        assertStalls(() -> requests(SHORT, FOREVER).read(this::hang));
+        FileRequests.Limits limits =
+                new FileRequests.Limits(Duration.ofSeconds(10), FOREVER, 1, Duration.ZERO);
+        assertEquals("data", new FileRequests("the store", directory, limits).read(() -> "data"));
+    }
+
+    @Test
+    void aStoreIsTriedLessOftenAsBlockedThreadsAccumulate() {
+        assertEquals(
+                List.of(5L, 10L, 10L, 20L, 40_960L),
+                Stream.of(63, 64, 79, 80, 256)
+                        .map(FileRequests.Limits.DEFAULT::blockingTime)
+                        .map(Duration::toMinutes)
+                        .toList());
     }
 
     @Test
