@@ -35,7 +35,9 @@ public final class SharedStores {
         return ScopedValue.where(CURRENT, this).call(work::get);
     }
 
-    /** The number of stores that have stopped answering, and have not answered a probe since. */
+    /**
+     * The number of stores in use that have stopped answering, and have not answered a probe since.
+     */
     public int unresponsive() {
         return (int) breakers.values().stream().filter(StoreBreaker::isOpen).count();
     }

@@ -6,6 +6,7 @@ import io.ashlar.common.objects.ObjectStore;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
@@ -19,9 +20,17 @@ final class StoreBreaker implements InterceptedStore.Interceptor {
      *
      * @param slow the duration from which a failed request opens the breaker
      * @param probeWait how long requests wait for a probe, counted from its start
+     * @param probeInterval the time between probes while the breaker is open
+     * @param expiry the time without a request after which the breaker closes, because the store is
+     *     no longer in use. It is longer than the delay before a failed backup is retried
      */
-    record Timing(Duration slow, Duration probeWait) {
-        static final Timing DEFAULT = new Timing(Duration.ofSeconds(10), Duration.ofSeconds(2));
+    record Timing(Duration slow, Duration probeWait, Duration probeInterval, Duration expiry) {
+        static final Timing DEFAULT =
+                new Timing(
+                        Duration.ofSeconds(10),
+                        Duration.ofSeconds(2),
+                        Duration.ofSeconds(30),
+                        Duration.ofMinutes(20));
     }
 
     /** The empty object that a probe writes and deletes. It is not a valid volume name. */
@@ -37,6 +46,8 @@ final class StoreBreaker implements InterceptedStore.Interceptor {
     private String failure = "";
     private boolean probing;
     private long probeStartNanos;
+    private boolean monitoring;
+    private long requestedNanos;
 
     StoreBreaker(Supplier<ObjectStore> opener, Timing timing) {
         this.opener = opener;
@@ -81,13 +92,49 @@ final class StoreBreaker implements InterceptedStore.Interceptor {
         refusesReads = true;
         refusesChanges |= changes;
         failure = String.valueOf(cause.getMessage());
+        requestedNanos = System.nanoTime();
+        if (!monitoring) {
+            monitoring = true;
+            Thread.ofVirtual().name("store-monitor").start(this::monitor);
+        }
     }
 
-    private synchronized void admit(boolean changes) {
-        if (refuses(changes) && !probing) {
+    /** Keeps the state current while no job uses the store. */
+    private void monitor() {
+        do {
+            LockSupport.parkNanos(timing.probeInterval.toNanos());
+        } while (probeUnlessExpired());
+    }
+
+    /** Returns whether the breaker is still open. */
+    private synchronized boolean probeUnlessExpired() {
+        if (System.nanoTime() - requestedNanos >= timing.expiry.toNanos()) {
+            close();
+        }
+        monitoring = isOpen();
+        if (monitoring) {
+            startProbe();
+        }
+        return monitoring;
+    }
+
+    private synchronized void close() {
+        refusesReads = false;
+        refusesChanges = false;
+    }
+
+    private synchronized void startProbe() {
+        if (!probing) {
             probing = true;
             probeStartNanos = System.nanoTime();
             Thread.ofVirtual().name("store-probe").start(this::probe);
+        }
+    }
+
+    private synchronized void admit(boolean changes) {
+        requestedNanos = System.nanoTime();
+        if (refuses(changes)) {
+            startProbe();
         }
         long deadline = probeStartNanos + timing.probeWait.toNanos();
         while (refuses(changes)) {
@@ -138,8 +185,7 @@ final class StoreBreaker implements InterceptedStore.Interceptor {
         if (unavailable.isPresent()) {
             failure = String.valueOf(unavailable.get().getMessage());
         } else {
-            refusesReads = false;
-            refusesChanges = false;
+            close();
         }
         probing = false;
         notifyAll();

@@ -27,7 +27,21 @@ class SharedStoresTest {
     }
 
     private static SharedStores stores(Duration slow, Duration probeWait) {
-        return new SharedStores(() -> true, new StoreBreaker.Timing(slow, probeWait));
+        return new SharedStores(
+                () -> true, new StoreBreaker.Timing(slow, probeWait, FOREVER, FOREVER));
+    }
+
+    private static SharedStores probedOften(Duration expiry) {
+        return new SharedStores(
+                () -> true,
+                new StoreBreaker.Timing(
+                        Duration.ZERO, Duration.ZERO, Duration.ofMillis(1), expiry));
+    }
+
+    private static void awaitNoneUnresponsive(SharedStores stores) throws InterruptedException {
+        while (stores.unresponsive() > 0) {
+            Thread.sleep(1);
+        }
     }
 
     private ObjectStore open(SharedStores stores, String location) {
@@ -97,5 +111,21 @@ class SharedStoresTest {
         assertWriteFails(open(stores, "full"), "second");
 
         assertEquals(List.of("first", "second"), writes);
+    }
+
+    @Test
+    void aRecoveryIsNoticedWithoutAJob() throws InterruptedException {
+        SharedStores stores = probedOften(FOREVER);
+        assertWriteFails(open(stores, "hung"), "first");
+        assertEquals(1, stores.unresponsive());
+        onWrite = () -> {};
+        awaitNoneUnresponsive(stores);
+    }
+
+    @Test
+    void aStoreThatNoJobUsesIsNoLongerCounted() throws InterruptedException {
+        SharedStores stores = probedOften(Duration.ZERO);
+        assertWriteFails(open(stores, "hung"), "first");
+        awaitNoneUnresponsive(stores);
     }
 }
