@@ -57,7 +57,7 @@ public final class ApiServer implements AutoCloseable {
             ApiSettings settings,
             Backend backend) {
         this.client = backend.client;
-        this.jobs = new JobRunner(client);
+        this.jobs = new JobRunner(client, settings);
         TokenCache tokens =
                 new TokenCache(
                         () ->

@@ -18,12 +18,15 @@ final class TestApi implements AutoCloseable {
 
     /** The directory becomes the backup store "main". */
     TestApi(Path directory, Optional<Path> masterKey) {
+        this(new ApiSettings(masterKey, Map.of("main", directory.toString()), Optional.empty()));
+    }
+
+    TestApi(ApiSettings settings) {
         server =
                 new ApiServer(
                         new HostPort("127.0.0.1", 0),
                         Optional.empty(),
-                        new ApiSettings(
-                                masterKey, Map.of("main", directory.toString()), Optional.empty()),
+                        settings,
                         new ApiServer.Backend(cluster, Optional.empty(), List::of, List::of));
         admin = client("admin", Role.ADMIN, "", Quota.NONE);
     }

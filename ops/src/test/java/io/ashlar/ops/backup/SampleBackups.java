@@ -10,7 +10,12 @@ public final class SampleBackups {
 
     /** Opens a store, and makes backups of the volume "db" with these names. */
     public static Backups create(Path store, String... names) {
-        Backups backups = Backups.open(store.toString(), Optional.empty());
+        return create(store, Optional.empty(), names);
+    }
+
+    /** Like {@link #create(Path, String...)}, in a store that may be encrypted. */
+    public static Backups create(Path store, Optional<BackupKey> key, String... names) {
+        Backups backups = Backups.open(store.toString(), key);
         ModelVolume volume = new ModelVolume();
         for (String name : names) {
             backups.create(volume.write(0, 0, 1).snapshot(Instant.now()), name, false, _ -> {});

@@ -112,6 +112,7 @@ final class BackupRoutes {
 
     private final ApiSettings settings;
     private final JobRunner jobs;
+    private final PathRedaction redaction;
 
     /**
      * Separate from the stores of the jobs, so that a failed listing does not fail a running job.
@@ -121,6 +122,7 @@ final class BackupRoutes {
     BackupRoutes(ApiSettings settings, JobRunner jobs) {
         this.settings = settings;
         this.jobs = jobs;
+        this.redaction = new PathRedaction(settings);
     }
 
     List<Route> routes() {
@@ -180,9 +182,18 @@ final class BackupRoutes {
     }
 
     private Page<StoredBackup> list(Call call) {
-        List<StoredBackup> all =
-                listedStores.use(
-                        () -> store(call).use(_ -> {}, backups -> list(backups, call.volume())));
+        BackupStoreAccess store = store(call);
+        String volume = call.volume();
+        List<StoredBackup> all;
+        try {
+            all = listedStores.use(() -> store.use(_ -> {}, backups -> list(backups, volume)));
+        } catch (StorageException e) {
+            throw new StorageException(
+                    e.code(),
+                    redaction.applyAndLog(
+                            "a listing of backups failed", String.valueOf(e.getMessage())),
+                    e);
+        }
         return call.paging().of(all, StoredBackup::name);
     }
 

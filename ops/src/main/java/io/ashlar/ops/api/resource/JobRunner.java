@@ -38,6 +38,7 @@ public final class JobRunner implements AutoCloseable {
     private static final Duration CLEANUP_TIME = Duration.ofSeconds(2);
 
     private final MetadataClient group;
+    private final PathRedaction redaction;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Semaphore slots = new Semaphore(MAX_JOBS);
 
@@ -47,8 +48,9 @@ public final class JobRunner implements AutoCloseable {
     private final SharedStores stores = new SharedStores(copySlot::hasQueuedThreads);
 
     /** The caller closes the client, after this runner. */
-    public JobRunner(MetadataClient group) {
+    public JobRunner(MetadataClient group, ApiSettings settings) {
         this.group = group;
+        this.redaction = new PathRedaction(settings);
     }
 
     /** The number of jobs that run here, or wait for their turn. */
@@ -108,6 +110,7 @@ public final class JobRunner implements AutoCloseable {
                                 group,
                                 call.clusterWithoutKey(),
                                 row,
+                                redaction,
                                 System::nanoTime,
                                 requestedAt);
                 threads.execute(() -> supervise(job, work));

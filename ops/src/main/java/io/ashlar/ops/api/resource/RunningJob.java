@@ -44,6 +44,7 @@ final class RunningJob implements Progress {
     private final OperationAttempt attempt;
     private final TokenClient cluster;
     private final LongSupplier clock;
+    private final PathRedaction redaction;
     private final Set<String> warnings = new CopyOnWriteArraySet<>();
     private volatile double fraction;
     private volatile long confirmedAtNanos;
@@ -57,12 +58,14 @@ final class RunningJob implements Progress {
             MetadataClient group,
             TokenClient caller,
             OperationRow row,
+            PathRedaction redaction,
             LongSupplier clock,
             long requestedAtNanos) {
         this.group = group;
         this.row = row;
         this.attempt = new OperationAttempt(row.id(), row.attempt());
         this.cluster = caller.forAttempt(attempt, this::confirm);
+        this.redaction = redaction;
         this.clock = clock;
         this.confirmedAtNanos = requestedAtNanos;
     }
@@ -118,7 +121,7 @@ final class RunningJob implements Progress {
 
     void warn(String warning) {
         if (warnings.size() < MAX_WARNINGS) {
-            warnings.add(shortened(warning, MAX_WARNING_LENGTH));
+            warnings.add(shown(warning, MAX_WARNING_LENGTH));
         }
     }
 
@@ -137,7 +140,7 @@ final class RunningJob implements Progress {
     }
 
     void fail(StorageException cause) {
-        String text = shortened(String.valueOf(cause.getMessage()), MAX_ERROR_LENGTH);
+        String text = shown(String.valueOf(cause.getMessage()), MAX_ERROR_LENGTH);
         Answers.retryWhileUnavailable(
                 () -> update(OperationRow.State.FAILED, fraction, text, Optional.of(cause.code())));
     }
@@ -149,7 +152,8 @@ final class RunningJob implements Progress {
                 Answer.Done.class);
     }
 
-    private static String shortened(String text, int length) {
+    private String shown(String message, int length) {
+        String text = redaction.applyAndLog("job " + id(), message);
         return text.length() <= length ? text : text.substring(0, length) + "...";
     }
 }

@@ -130,10 +130,12 @@ final class ScheduleRoutes {
 
     private final ApiSettings settings;
     private final JobRunner jobs;
+    private final PathRedaction redaction;
 
     ScheduleRoutes(ApiSettings settings, JobRunner jobs) {
         this.settings = settings;
         this.jobs = jobs;
+        this.redaction = new PathRedaction(settings);
     }
 
     List<Route> routes() {
@@ -284,7 +286,10 @@ final class ScheduleRoutes {
                 row.overdue(),
                 row.next(),
                 nonEmpty(row.failure())
-                        .map(text -> store.isPresent() ? text : "see 'ashlar backup schedules'"));
+                        .map(text ->
+                                store.isPresent()
+                                        ? redaction.apply(text)
+                                        : "see 'ashlar backup schedules'"));
     }
 
     private Job run(Call call) {

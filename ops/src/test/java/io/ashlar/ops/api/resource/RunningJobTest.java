@@ -18,6 +18,7 @@ import io.ashlar.ops.action.Answers;
 import io.ashlar.ops.action.Tokens;
 import io.ashlar.ops.api.route.TokenClient;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
@@ -58,7 +59,12 @@ class RunningJobTest {
         assertTrue(answer.started());
         LongSupplier clock = () -> millis.get() * 1_000_000;
         return new RunningJob(
-                catalog, caller, answer.operations().getFirst(), clock, clock.getAsLong());
+                catalog,
+                caller,
+                answer.operations().getFirst(),
+                new PathRedaction(new ApiSettings(Optional.empty(), Map.of(), Optional.empty())),
+                clock,
+                clock.getAsLong());
     }
 
     private static void assertFenced(Executable work) {

@@ -1,0 +1,96 @@
+package io.ashlar.ops.api;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.ops.api.resource.ApiSettings;
+import io.ashlar.ops.backup.BackupKey;
+import io.ashlar.ops.backup.Backups;
+import io.ashlar.ops.backup.SampleBackups;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks what callers notice of a backup store that fails. */
+@Timeout(50)
+class BackupStoresApiTest {
+    private static final String BACKUPS = "/v1/backup-stores/main/volumes/db/backups";
+
+    @TempDir private Path directory;
+
+    private TestApi api(Optional<Path> key) throws IOException {
+        Path main = Files.createDirectories(directory.resolve("main store"));
+        Path other = Files.createDirectories(directory.resolve("other"));
+        return new TestApi(
+                new ApiSettings(
+                        Optional.empty(),
+                        Map.of("main", main.toString(), "other", other.toString()),
+                        key));
+    }
+
+    private void assertHidesPaths(String expected, Object shown) {
+        String text = shown.toString();
+        assertTrue(text.contains(expected), text);
+        assertFalse(text.contains(directory.toString()), text);
+    }
+
+    @Test
+    void theAdviceForAHeldBackupHasNoPaths() throws IOException {
+        Path key = Files.writeString(directory.resolve("backup.key"), "0123456789abcdef".repeat(4));
+        try (TestApi api = api(Optional.of(key));
+                Backups backups =
+                        SampleBackups.create(
+                                directory.resolve("main store"),
+                                Optional.of(BackupKey.read(key)),
+                                "monday")) {
+            UUID id = new UUID(7, 7);
+            backups.hold(backups.find("db", Optional.empty()), id, "a restore").close();
+            assertHidesPaths(
+                    "run 'ashlar backup release " + id + " --store <main> --key <key file>'",
+                    api.admin.await(api.admin.send("DELETE " + BACKUPS + "/monday").expect(202)));
+        }
+    }
+
+    @Test
+    void theErrorOfAListingHasNoPaths() throws IOException {
+        try (TestApi api = api(Optional.empty())) {
+            Files.delete(directory.resolve("main store"));
+            assertHidesPaths(
+                    "there is no directory <main>: is", api.admin.send("GET " + BACKUPS).text());
+        }
+    }
+
+    @Test
+    void theFailureOfAScheduleHasNoPaths() throws IOException {
+        try (TestApi api = api(Optional.empty())) {
+            api.admin.send("POST /v1/volumes {'name':'db','size':1048576}").expect(201);
+            long job =
+                    api.admin
+                            .send(
+                                    "POST /v1/backup-schedules {'volumes':['db'],'period':'1h','store':'main'}")
+                            .expect(201)
+                            .get("id")
+                            .asLong();
+            String failure = "cannot read %s/runner.key, or s3://vault/a".formatted(directory);
+            Stream.of(
+                            new Command.RegisterRunner(1, "r1"),
+                            new Command.StartJob(job, 0, 1, System.currentTimeMillis()),
+                            new Command.EndJob(job, 1, false, failure))
+                    .forEach(command ->
+                            assertEquals(new Answer.Done(), api.cluster.submit(command)));
+            assertHidesPaths(
+                    "cannot read <path>, or <path>",
+                    api.admin.send("GET /v1/backup-schedules").text());
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package io.ashlar.ops.api.resource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class PathRedactionTest {
+    private final PathRedaction redaction =
+            new PathRedaction(
+                    new ApiSettings(
+                            Optional.empty(),
+                            Map.of(
+                                    "main",
+                                    "/backups",
+                                    "old",
+                                    "/backups/old one",
+                                    "cloud",
+                                    "s3://vault/nightly"),
+                            Optional.of(Path.of("backup.key"))));
+
+    @Test
+    void replacesConfiguredPathsWithTheirNames() {
+        assertEquals(
+                "<main>/db/packs/a, <old> and '--store <old> --key <key file>': cannot read <cloud>/db/lock",
+                redaction.apply(
+                        "/backups/db/packs/a, /backups/old one and '--store /backups/old\\ one --key backup.key': cannot read s3://vault/nightly/db/lock"));
+    }
+
+    @Test
+    void hidesOtherPaths() {
+        assertEquals(
+                "(<path>: gone) '--store <path> --key <path>'",
+                redaction.apply(
+                        "(/backups2: gone) '--store s3://vault/other --key /etc/my\\ key'"));
+    }
+
+    @Test
+    void keepsTheNamesOfObjects() {
+        String message = "db/backups/monday is damaged: Input/output error";
+        assertEquals(message, redaction.apply(message));
+    }
+}
