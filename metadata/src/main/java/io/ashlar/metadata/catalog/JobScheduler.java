@@ -85,10 +85,23 @@ public final class JobScheduler {
                         .filter(job -> isDue(job, now, nanos))
                         .sorted(Comparator.comparingLong(job -> job.state().startedMillis()))
                         .toList();
-        for (JobRow job : waiting.subList(0, Math.min(waiting.size(), idle.size()))) {
-            RunnerRow runner = choose(job.state(), idle);
-            idle.remove(runner);
-            due.add(new Command.StartJob(job.id(), job.state().epoch(), runner.id(), now));
+        Map<Long, String> stores = new HashMap<>();
+        jobs.stream()
+                .filter(job -> job.state().running())
+                .forEach(job -> stores.put(job.state().runner(), job.task().store()));
+        for (JobRow job : waiting) {
+            // A store that hangs must not block both sessions of a runner.
+            String store = job.task().store();
+            List<RunnerRow> eligible =
+                    idle.stream()
+                            .filter(row -> !store.equals(stores.get(RunnerRow.partnerOf(row.id()))))
+                            .toList();
+            if (!eligible.isEmpty()) {
+                RunnerRow runner = choose(job.state(), eligible);
+                idle.remove(runner);
+                stores.put(runner.id(), store);
+                due.add(new Command.StartJob(job.id(), job.state().epoch(), runner.id(), now));
+            }
         }
         return due;
     }

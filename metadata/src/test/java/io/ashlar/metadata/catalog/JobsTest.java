@@ -5,6 +5,7 @@ import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -158,6 +159,33 @@ class JobsTest {
         List<TableRow> rows = new ArrayList<>();
         TableCopy.read(tables, rows::add);
         return rows;
+    }
+
+    @Test
+    void theTwoSessionsOfARunnerGetJobsForDifferentStores() {
+        long first = schedule("data");
+        long second = schedule("log");
+        startRunner(1);
+        startRunner(RunnerRow.partnerOf(1));
+        pass(3);
+        assertTrue(state(first).running());
+        assertFalse(state(second).running());
+        assertEquals(
+                List.of(first),
+                RunnerRow.processes(tables.runners().rows()).stream().map(RunnerRow::job).toList());
+
+        catalog.submit(hourly(new BackupTask("/other", "", BackupTask.Keep.ALL), "log"));
+        pass(1);
+        assertEquals(
+                List.of("/backups", "/other"),
+                tables.jobs().rows().stream()
+                        .filter(job -> job.state().running())
+                        .map(job -> job.task().store())
+                        .toList());
+
+        startRunner(2);
+        pass(1);
+        assertEquals(2, state(second).runner());
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.ops.backup.BackupHold;
 import io.ashlar.ops.backup.Hold;
+import io.ashlar.ops.backup.StoreActivity;
 import io.ashlar.ops.tool.IfEnded;
 import java.time.Duration;
 import java.util.List;
@@ -73,7 +74,8 @@ final class RestoreHolds {
         if (source.kind() != RewriteSource.Kind.RESTORE) {
             return;
         }
-        tryRelease(id, source, timeout)
+        StoreActivity.current()
+                .change(() -> tryRelease(id, source, timeout))
                 .ifPresent(reason ->
                         warnings.accept(
                                 "backup '%s' may still be held (%s): run 'ashlar backup release %s --store %s%s'"

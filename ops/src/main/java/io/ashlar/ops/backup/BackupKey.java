@@ -9,6 +9,7 @@ import java.security.GeneralSecurityException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import javax.crypto.KDF;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.HKDFParameterSpec;
@@ -47,7 +48,9 @@ public final class BackupKey {
         FileRequests requests = new FileRequests("the key file", path, FileRequests.Limits.DEFAULT);
         // A command's key may come through a pipe from a program that waits for the user.
         boolean limited = SharedStores.inUse() || requests.read(() -> Files.isRegularFile(path));
-        KeyFile file = limited ? requests.read(() -> KeyFile.read(path)) : KeyFile.read(path);
+        Supplier<KeyFile> read = () -> KeyFile.read(path);
+        KeyFile file =
+                limited ? StoreActivity.current().read(() -> requests.read(read)) : read.get();
         byte[] secret = file.firstLine().getBytes(StandardCharsets.UTF_8);
         if (secret.length < LEAST_BYTES) {
             file.requireOneLine();

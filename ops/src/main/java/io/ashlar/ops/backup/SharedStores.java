@@ -20,7 +20,7 @@ public final class SharedStores {
     private final BooleanSupplier othersWait;
     private final StoreBreaker.Timing timing;
 
-    /** {@code othersWait} says whether a job may be waiting for its turn. */
+    /** {@code othersWait} says whether blocked jobs may be keeping another from starting. */
     public SharedStores(BooleanSupplier othersWait) {
         this(othersWait, StoreBreaker.Timing.DEFAULT);
     }
@@ -56,7 +56,9 @@ public final class SharedStores {
         StoreBreaker breaker =
                 shared.breakers.computeIfAbsent(
                         location, _ -> new StoreBreaker(opener, shared.timing));
-        ObjectStore store = new InterceptedStore(breaker, opener);
+        ObjectStore store =
+                new InterceptedStore(
+                        StoreActivity.current(), () -> new InterceptedStore(breaker, opener));
         store.shortenRetriesWhile(shared.othersWait);
         return store;
     }

@@ -6,6 +6,7 @@ import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.RunnerRow;
 import java.time.LocalTime;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -128,7 +129,7 @@ public record ScheduledBackupsReport(
         long now = LastBackup.now(answer);
         return new ScheduledBackupsReport(
                 answer.jobs().stream().map(job -> Schedule.of(names, job, now)).toList(),
-                answer.runners().stream()
+                RunnerRow.processes(answer.runners()).stream()
                         .map(row -> new Runner(row.name(), row.job() != 0))
                         .sorted(Comparator.comparing(Runner::name))
                         .toList(),

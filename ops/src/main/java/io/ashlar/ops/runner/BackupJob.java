@@ -14,6 +14,7 @@ import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.backup.SnapshotSource;
+import io.ashlar.ops.backup.StoreActivity;
 import io.ashlar.ops.tables.TableExport;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -48,6 +49,7 @@ final class BackupJob {
     private final JobRow job;
     private final Context context;
     private final RunCalls calls;
+    private final StoreActivity activity;
     private final List<String> failures = new ArrayList<>();
     private int saved;
     private volatile double progress;
@@ -56,11 +58,12 @@ final class BackupJob {
         this.job = job;
         this.context = context;
         this.calls = new RunCalls(context.metadata(), context.clock());
+        this.activity = new StoreActivity(context.clock()::nanos);
     }
 
     /** Does the work, and returns the command that reports its outcome. */
     Command.EndJob run() {
-        attempt("", this::useStore);
+        activity.observe(() -> attempt("", this::useStore));
         String failure = failures.isEmpty() ? "" : failures.getFirst();
         if (failures.size() > 1) {
             failure += " (and %d more)".formatted(failures.size() - 1);
@@ -205,5 +208,10 @@ final class BackupJob {
     /** The completed fraction of the current volume's backup, from 0 to 1. */
     double progress() {
         return progress;
+    }
+
+    /** Whether the run waits for a store that does not answer. */
+    boolean isBlocked() {
+        return activity.isBlocked();
     }
 }

@@ -81,4 +81,8 @@ final class Run {
     double progress() {
         return work.progress();
     }
+
+    boolean isBlocked() {
+        return work.isBlocked();
+    }
 }

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The daemon that runs scheduled backups. One thread sends heartbeats to the metadata group and
- * receives job assignments; a second thread runs the current job. Thread-safe.
+ * receives job assignments; each run has a thread of its own. Thread-safe.
  */
 public final class Runner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Runner.class);
@@ -50,7 +50,7 @@ public final class Runner implements AutoCloseable {
     private static final Duration QUIET = Duration.ofSeconds(10);
 
     private final MetadataClient metadata;
-    private final RunnerSession session;
+    private final RunnerSessions sessions;
     private final Metrics metrics = new Metrics();
     private final Semaphore wake = new Semaphore(0);
     private final CountDownLatch registered = new CountDownLatch(1);
@@ -65,7 +65,7 @@ public final class Runner implements AutoCloseable {
         this.metadata = client;
         RunnerClock clock = RunnerClock.SYSTEM;
         // A runner does not know whether schedules wait, and a failed run is retried anyway.
-        SharedStores stores = new SharedStores(() -> true);
+        SharedStores stores = new SharedStores(this::isStuck);
         BackupJob.Context context =
                 new BackupJob.Context(
                         client,
@@ -73,12 +73,14 @@ public final class Runner implements AutoCloseable {
                         (cluster, job) -> stores.use(() -> new StoreDestination(cluster, job)),
                         new TableExports(clock),
                         clock);
-        // The id is below 2^53, so that JSON parsers that use doubles read it exactly from a table
-        // export.
-        long id = new SecureRandom().nextLong(1, 1L << 53);
-        this.session = new RunnerSession(id, name, context, CANCEL_LIMIT, metrics, wake::release);
+        // The ids of both sessions are below 2^53, so that JSON parsers that use doubles read them
+        // exactly from a table export.
+        long id = new SecureRandom().nextLong(1, 1L << 52);
+        this.sessions =
+                new RunnerSessions(
+                        new RunnerSession(id, name, context, CANCEL_LIMIT, metrics, wake::release));
         metrics.show(
-                "runner", name, RunnerReading.class, () -> session.reading(stores.unresponsive()));
+                "runner", name, RunnerReading.class, () -> sessions.reading(stores.unresponsive()));
     }
 
     /**
@@ -109,6 +111,10 @@ public final class Runner implements AutoCloseable {
         metrics.export();
     }
 
+    private boolean isStuck() {
+        return sessions.isStuck();
+    }
+
     private void loop() {
         Backoff backoff = new Backoff(FAST_HEARTBEAT, HEARTBEAT.multipliedBy(2));
         long answeredAt = System.nanoTime();
@@ -117,8 +123,8 @@ public final class Runner implements AutoCloseable {
         while (!closed) {
             Duration pause;
             try {
-                fast = session.step() ? FAST_HEARTBEATS : Math.max(0, fast - 1);
-                if (session.registered()) {
+                fast = sessions.step() ? FAST_HEARTBEATS : Math.max(0, fast - 1);
+                if (sessions.registered()) {
                     registered.countDown();
                 }
                 if (!logged.isEmpty()) {
@@ -167,7 +173,7 @@ public final class Runner implements AutoCloseable {
         try (metrics;
                 metadata) {
             heartbeats.join();
-            session.end();
+            sessions.end();
         } catch (StorageException e) {
             LOG.warn("the runner's session is left to expire: {}", e.getMessage());
         } catch (InterruptedException e) {

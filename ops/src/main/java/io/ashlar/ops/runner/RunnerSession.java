@@ -6,6 +6,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.ops.action.Answers;
 import java.time.Duration;
 import java.util.List;
@@ -36,10 +37,11 @@ final class RunnerSession {
     private final Runnable wake;
     private final Meter succeeded;
     private final Meter failed;
-    private final List<Run> cancelled = new CopyOnWriteArrayList<>();
+    private final List<Run> cancelled;
     private volatile Optional<Run> run = Optional.empty();
     private volatile boolean registered;
     private boolean counted;
+    private boolean hasJob;
 
     /**
      * Creates the session without sending a request.
@@ -61,6 +63,23 @@ final class RunnerSession {
         this.wake = wake;
         this.succeeded = metrics.registry().meter("runner.runs.succeeded");
         this.failed = metrics.registry().meter("runner.runs.failed");
+        this.cancelled = new CopyOnWriteArrayList<>();
+    }
+
+    private RunnerSession(RunnerSession first) {
+        this.id = RunnerRow.partnerOf(first.id);
+        this.name = first.name;
+        this.context = first.context;
+        this.cancelLimit = first.cancelLimit;
+        this.wake = first.wake;
+        this.succeeded = first.succeeded;
+        this.failed = first.failed;
+        this.cancelled = first.cancelled;
+    }
+
+    /** Creates the runner's second session, which shares the limit on cancelled runs. */
+    RunnerSession partner() {
+        return new RunnerSession(this);
     }
 
     /**
@@ -72,10 +91,19 @@ final class RunnerSession {
      * @throws StorageException if a request failed or was refused
      */
     boolean step() {
+        return step(true);
+    }
+
+    /**
+     * Like {@link #step()}. If {@code available} is false, it asks the leader for no further job.
+     */
+    boolean step(boolean available) {
         Answer answer =
-                context.metadata().ask(new Query.RunnerHeartbeat(id, working().isPresent()));
+                context.metadata()
+                        .ask(new Query.RunnerHeartbeat(id, !available || working().isPresent()));
         Answer.Jobs told = Answers.expect(answer, Answer.Jobs.class);
         Optional<JobRow> assigned = told.jobs().stream().findFirst();
+        hasJob = assigned.isPresent();
         Optional<Run> current = run.filter(last -> assigned.filter(last::is).isPresent());
         if (current.isEmpty() && run.map(Run::cancel).orElse(false)) {
             LOG.warn("cancelling the current backup: it was unscheduled or reassigned");
@@ -150,6 +178,22 @@ final class RunnerSession {
             outcome.ifPresent(context.metadata()::submit); // refused if the run has ended already
             submit(new Command.RemoveRunner(id, false));
         }
+    }
+
+    /** Ends a session that has no job. The next step opens it again. */
+    void leave() {
+        submit(new Command.RemoveRunner(id, false));
+        registered = false;
+    }
+
+    /** Whether the answer to the last heartbeat assigned a job. */
+    boolean hasJob() {
+        return hasJob;
+    }
+
+    /** Whether the current run waits for a store that does not answer. */
+    boolean isBlocked() {
+        return working().filter(Run::isBlocked).isPresent();
     }
 
     private Optional<Run> working() {

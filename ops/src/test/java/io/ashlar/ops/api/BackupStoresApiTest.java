@@ -4,11 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.ops.api.resource.ApiSettings;
 import io.ashlar.ops.backup.BackupKey;
 import io.ashlar.ops.backup.Backups;
+import io.ashlar.ops.backup.HangingFile;
 import io.ashlar.ops.backup.SampleBackups;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,6 +44,28 @@ class BackupStoresApiTest {
         String text = shown.toString();
         assertTrue(text.contains(expected), text);
         assertFalse(text.contains(directory.toString()), text);
+    }
+
+    @Test
+    void aStoreThatHangsDoesNotDelayAJobForAnother() throws Exception {
+        Path volume = Files.createDirectories(directory.resolve("other/log"));
+        try (TestApi api = api(Optional.empty());
+                HangingFile _ = new HangingFile(volume.resolve("store.json"))) {
+            SampleBackups.create(directory.resolve("main store"), "monday").close();
+            JsonNode hung =
+                    api.admin
+                            .send("POST /v1/backup-stores/other/volumes/log/backups/monday/verify")
+                            .expect(202);
+            JsonNode next = api.admin.send("POST " + BACKUPS + "/monday/verify").expect(202);
+            assertEquals("succeeded", api.admin.await(next).get("state").asText());
+            assertEquals(
+                    "running",
+                    api.admin
+                            .send("GET /v1/jobs/" + hung.get("id").asText())
+                            .expect(200)
+                            .get("state")
+                            .asText());
+        }
     }
 
     @Test

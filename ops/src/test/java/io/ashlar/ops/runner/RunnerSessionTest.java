@@ -18,8 +18,10 @@ import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
 import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.backup.SnapshotSource;
+import io.ashlar.ops.backup.StoreActivity;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,12 +45,14 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class RunnerSessionTest {
     private static final long ID = 1;
+    private static final long SPARE = RunnerRow.partnerOf(ID);
     private static final BackupTask.Keep THREE = new BackupTask.Keep(3, 0, 0, 0, 0);
 
     private final TestCatalog catalog = new TestCatalog();
     private final List<String> calls = new CopyOnWriteArrayList<>();
     private final Map<String, Runnable> during = new ConcurrentHashMap<>();
     private final Map<String, Long> stored = new ConcurrentHashMap<>();
+    private final Map<Long, Boolean> busy = new ConcurrentHashMap<>();
     private final Semaphore ended = new Semaphore(0);
     private final AtomicLong nanos = new AtomicLong();
 
@@ -81,6 +85,9 @@ class RunnerSessionTest {
 
                 @Override
                 public Answer ask(Query query) {
+                    if (query instanceof Query.RunnerHeartbeat heartbeat) {
+                        busy.put(heartbeat.runner(), heartbeat.busy());
+                    }
                     return catalog.ask(query);
                 }
 
@@ -91,7 +98,11 @@ class RunnerSessionTest {
     private final class Store implements Destination {
         private void call(String what) {
             calls.add(what);
-            Objects.requireNonNullElse(during.remove(what), (Runnable) () -> {}).run();
+            StoreActivity.current()
+                    .change(() -> {
+                        Objects.requireNonNullElse(during.remove(what), (Runnable) () -> {}).run();
+                        return true;
+                    });
         }
 
         @Override
@@ -350,6 +361,90 @@ class RunnerSessionTest {
         release.release();
         ended.acquire();
         assertEquals(List.of("interrupted true", "close"), calls);
+    }
+
+    private Answer.Jobs jobs() {
+        return (Answer.Jobs) catalog.ask(new Query.ListJobs(List.of()));
+    }
+
+    private List<Long> sessionIds() {
+        return jobs().runners().stream().map(RunnerRow::id).sorted().toList();
+    }
+
+    /**
+     * Starts a run that is blocked until the result is released, and lets the spare session open.
+     */
+    private Semaphore openSpare(RunnerSessions sessions) throws InterruptedException {
+        schedule(THREE, "data");
+        schedule(THREE, "log");
+        Semaphore entered = new Semaphore(0);
+        Semaphore release = new Semaphore(0);
+        during.put(
+                "save data",
+                () -> {
+                    entered.release();
+                    release.acquireUninterruptibly();
+                });
+        sessions.step();
+        catalog.start(jobs().jobs().getFirst(), ID);
+        sessions.step();
+        entered.acquire();
+        sessions.step();
+        assertEquals(List.of(ID), sessionIds());
+
+        clock.pause(StoreActivity.BLOCKED_AFTER);
+        sessions.step();
+        sessions.step();
+        assertEquals(List.of(ID, SPARE), sessionIds());
+        assertEquals(Map.of(ID, true, SPARE, false), busy);
+        return release;
+    }
+
+    @Test
+    void aBlockedRunDelaysNoOtherAndContinuesWhenItsStoreAnswers() throws Exception {
+        RunnerSessions sessions = new RunnerSessions(session);
+        Semaphore release = openSpare(sessions);
+        catalog.start(jobs().jobs().getLast(), SPARE);
+        sessions.step();
+        ended.acquire();
+        sessions.step();
+        assertEquals(Set.of("log"), stored.keySet());
+        assertFalse(jobs().jobs().getLast().state().running());
+
+        release.release();
+        ended.acquire();
+        sessions.step();
+        sessions.step();
+        assertEquals(List.of(ID), sessionIds());
+        jobs().jobs().forEach(job -> assertEquals("", job.state().failure()));
+        assertEquals(Set.of("data", "log"), stored.keySet());
+    }
+
+    @Test
+    void aJobThatIsAssignedToAClosingSpareSessionIsCompleted() throws Exception {
+        RunnerSessions sessions = new RunnerSessions(session);
+        openSpare(sessions).release();
+        ended.acquire();
+        sessions.step();
+        assertEquals(true, busy.get(SPARE));
+
+        catalog.start(jobs().jobs().getLast(), SPARE);
+        sessions.step();
+        ended.acquire();
+        sessions.step();
+        sessions.step();
+        assertEquals(List.of(ID), sessionIds());
+        assertEquals("", jobs().jobs().getLast().state().failure());
+        assertEquals(Set.of("data", "log"), stored.keySet());
+    }
+
+    @Test
+    void aRunnerThatShutsDownEndsBothSessions() throws Exception {
+        RunnerSessions sessions = new RunnerSessions(session);
+        Semaphore release = openSpare(sessions);
+        sessions.end();
+        release.release();
+        assertEquals(List.of(), sessionIds());
     }
 
     @Test

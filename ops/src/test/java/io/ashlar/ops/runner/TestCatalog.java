@@ -76,11 +76,18 @@ public final class TestCatalog implements MetadataClient {
 
     /** Does what the leader and the coordinators do for the next run of the only job. */
     public synchronized void start(long runner) {
+        start(job(), runner);
+    }
+
+    /** Like {@link #start(long)}, for one of several jobs. */
+    synchronized void start(JobRow job, long runner) {
+        List<SnapshotRow> earlier = snapshots();
         pass(Duration.ofSeconds(1));
         assertEquals(
                 new Answer.Done(),
-                submit(new Command.StartJob(job().id(), job().state().epoch(), runner, now.get())));
-        List<SnapshotRow> rows = snapshots();
+                submit(new Command.StartJob(job.id(), job.state().epoch(), runner, now.get())));
+        List<SnapshotRow> rows =
+                snapshots().stream().filter(row -> !earlier.contains(row)).toList();
         rows.forEach(row ->
                 submit(new Command.AcquireLease(row.volume(), new Holder(SERVER, 7), false)));
         for (var stage : List.of(SnapshotGroup.Stage.READY, SnapshotGroup.Stage.HOLDING)) {

@@ -13,6 +13,7 @@ import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.MirrorMove;
+import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.table.TablesView;
@@ -87,7 +88,7 @@ record ClusterSample(
                                         && row.state() == DeviceState.ONLINE
                                         && alive.contains(row.server())),
                 tables.jobs().rows().size(),
-                tables.runners().rows().size(),
+                RunnerRow.processes(tables.runners().rows()).size(),
                 inMaintenance,
                 inMaintenance == 0 ? 0 : degradedByMaintenance(tables, health.degraded()));
     }

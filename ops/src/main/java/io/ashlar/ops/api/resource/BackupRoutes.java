@@ -212,6 +212,7 @@ final class BackupRoutes {
         return jobs.startCopy(
                 call,
                 volume,
+                _ -> store.location(),
                 job ->
                         store.use(
                                 job::warn,

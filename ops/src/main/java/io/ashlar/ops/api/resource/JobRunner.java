@@ -42,10 +42,8 @@ public final class JobRunner implements AutoCloseable {
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Semaphore slots = new Semaphore(MAX_JOBS);
 
-    /** Copies run one at a time, which bounds their memory. */
-    private final Semaphore copySlot = new Semaphore(1, true);
-
-    private final SharedStores stores = new SharedStores(copySlot::hasQueuedThreads);
+    private final CopySlots copies = new CopySlots(System::nanoTime);
+    private final SharedStores stores = new SharedStores(copies::isStuck);
 
     /** The caller closes the client, after this runner. */
     public JobRunner(MetadataClient group, ApiSettings settings) {
@@ -58,25 +56,26 @@ public final class JobRunner implements AutoCloseable {
         return MAX_JOBS - slots.availablePermits();
     }
 
-    /** Starts a job that copies data. It waits for the copies that were accepted before it. */
-    Job startCopy(Call call, String volume, Function<RunningJob, JobResult> work) {
+    /**
+     * Starts a job that copies data. It waits for its turn in {@link CopySlots}.
+     *
+     * @param store returns the location of the job's backup store; empty if it uses none
+     */
+    Job startCopy(
+            Call call,
+            String volume,
+            Function<RunningJob, String> store,
+            Function<RunningJob, JobResult> work) {
         return start(
                 call,
                 volume,
-                job -> {
-                    try {
-                        copySlot.acquire();
-                    } catch (InterruptedException e) {
-                        throw new StorageException(
-                                ErrorCode.UNAVAILABLE, "the job was stopped before its turn", e);
-                    }
-                    try {
-                        job.renew(); // checks that the name still means the same volume
-                        return stores.use(() -> work.apply(job));
-                    } finally {
-                        copySlot.release();
-                    }
-                });
+                job ->
+                        copies.run(
+                                store.apply(job),
+                                () -> {
+                                    job.renew(); // checks that the name still means the same volume
+                                    return stores.use(() -> work.apply(job));
+                                }));
     }
 
     /**

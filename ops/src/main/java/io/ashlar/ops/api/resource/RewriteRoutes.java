@@ -101,6 +101,7 @@ final class RewriteRoutes {
         return jobs.startCopy(
                 call,
                 name,
+                job -> store(job, name),
                 job -> {
                     VolumeRewrite rewrite =
                             new VolumeRewrite(
@@ -113,6 +114,14 @@ final class RewriteRoutes {
                                     .anyMatch(earlier -> rewrite.hasEnded(attemptId(job, earlier)));
                     return ended ? JobResult.NONE : work.apply(job, rewrite);
                 });
+    }
+
+    /** The store of the volume's unfinished restore; empty if there is none. */
+    private static String store(RunningJob job, String volume) {
+        return new VolumeRewrite(job.cluster(), job.cluster().volume(volume).volume(), job::warn)
+                .unfinished()
+                .map(row -> row.source().store())
+                .orElse("");
     }
 
     private static UUID attemptId(RunningJob job, long attempt) {

@@ -180,6 +180,7 @@ final class SnapshotRoutes {
         return jobs.startCopy(
                 call,
                 name.volume(),
+                _ -> "",
                 job -> {
                     RevertReport done =
                             new SnapshotRevert(job.cluster(), job::warn)
