@@ -144,6 +144,17 @@ class LauncherTest {
         }
     }
 
+    /** One backup of a large volume may need the whole heap of the backup command. */
+    @Test
+    void daemonsThatRunTwoBackupsGetTwiceTheHeap() throws Exception {
+        Path launcher = installDistribution();
+        assertTrue(start(launcher, List.of("backup", "list")).contains("-Xmx512m"));
+        for (String daemon : List.of("runner", "api")) {
+            List<String> started = start(launcher, List.of(daemon));
+            assertTrue(started.contains("-Xmx1g"), started::toString);
+        }
+    }
+
     private List<String> startServer(String memoryMib, String options, int exitCode)
             throws Exception {
         Map<String, String> environment =
