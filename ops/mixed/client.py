@@ -79,7 +79,7 @@ class Client:
         connection = self._connection()
         for offset in offsets:
             sectors = range(offset // SECTOR, min(offset + MIB, connection.size) // SECTOR)
-            for part in (sectors[:-8], sectors[-8:]):
+            for part in filter(None, (sectors[:-8], sectors[-8:])):
                 if not self._change(connection, [("write", part, False)]):
                     raise Unavailable(f"{connection.name}: no space")
 
