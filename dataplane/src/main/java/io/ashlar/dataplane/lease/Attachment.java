@@ -153,6 +153,7 @@ final class Attachment implements AttachedVolume {
     }
 
     void lost() {
+        hold();
         if (!lost) {
             lost = true;
             onLost.run();
