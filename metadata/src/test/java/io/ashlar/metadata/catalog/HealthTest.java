@@ -418,6 +418,16 @@ class HealthTest {
         assertEquals(List.of("db", "strict"), problems(Problem.DEGRADED));
     }
 
+    @Test
+    void aFullDeviceThatHangsStillStopsWrites() {
+        VolumeView db = create("db", 3);
+        submit(new Command.AcquireLease(db.volume().id(), holder(2, 1), false));
+        free(1, 0);
+        checks(1, List.of(device(1)), List.of());
+
+        assertEquals(List.of(Kind.DEVICE_FULL, Kind.HUNG), faults(db));
+    }
+
     private GroupState group(List<String> peers) {
         Map<ServerId, ServerReport> live = new HashMap<>();
         reports.forEach((n, report) -> live.put(server(n), report));

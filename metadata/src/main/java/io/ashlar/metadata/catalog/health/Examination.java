@@ -141,12 +141,18 @@ final class Examination {
                 case YES -> {}
             }
         }
-        // Only a coordinator that is serving keeps the minimum. A takeover drops a hung member.
+        // A takeover drops a hung member. A coordinator that is serving keeps it for the minimum,
+        // and also if it is full, because no write is sent that could time out.
         for (LocationRow at : members.absent()) {
-            if (health.states().hung().contains(at.device())
-                    && members.kept().size() < policy.minInSync()
-                    && LeaseRule.basis(health.tables(), volume.lease()).isEmpty()) {
+            if (!health.states().hung().contains(at.device())
+                    || LeaseRule.basis(health.tables(), volume.lease()).isPresent()) {
+                continue;
+            }
+            if (members.kept().size() < policy.minInSync()) {
                 add(VolumeFault.Kind.WAITS_FOR_DEVICE, List.of(at));
+            }
+            if (health.space().on(at.device()) == Verdict.NO) {
+                add(VolumeFault.Kind.DEVICE_FULL, List.of(at));
             }
         }
     }
