@@ -33,8 +33,9 @@ public interface DeviceStore extends AutoCloseable {
     long roomBytes();
 
     /**
-     * Returns the free space for one mirror, which excludes what is reserved for others.
-     * Thread-safe.
+     * Returns the free space for one mirror, which excludes what is reserved for others. A failed
+     * device returns {@code Long.MAX_VALUE}, even if it was full: the next write must reach it, so
+     * that its error removes the mirror from the in-sync set. Thread-safe.
      */
     default long roomBytes(MirrorId mirror) {
         return roomBytes();

@@ -57,7 +57,7 @@ final class MirrorShell implements MirrorPort {
 
     @Override
     public long roomBytes() {
-        return process.server().device().roomBytes();
+        return process.server().device().roomBytes(id);
     }
 
     @Override

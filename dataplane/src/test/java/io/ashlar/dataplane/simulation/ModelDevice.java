@@ -90,6 +90,11 @@ final class ModelDevice implements DeviceStore {
         return toldRoom() << Blocks.SHIFT;
     }
 
+    @Override
+    public long roomBytes(MirrorId mirror) {
+        return failed ? Long.MAX_VALUE : roomBytes();
+    }
+
     /** A process opens it; answers go through {@code to}. */
     List<StoredMirror> open(Deliver to) {
         deliver = to;

@@ -91,6 +91,18 @@ final class SimulationTest {
         assertClean(12_418_700);
     }
 
+    /** The device is full and then fails, while its mirror is in sync. */
+    @Test
+    void aFailedDeviceThatWasFullDoesNotStopWrites() {
+        assertClean(778_734);
+    }
+
+    /** A client writes on an attachment that was lost while its volume had too few copies. */
+    @Test
+    void aLostAttachmentAnswersNothing() {
+        assertClean(789_757);
+    }
+
     @Test
     void runsASeedTheSameWayEveryTime() {
         Simulation.Outcome once = Simulation.run(7, BugInjector.NONE);

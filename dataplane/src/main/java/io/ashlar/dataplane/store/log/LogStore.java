@@ -96,7 +96,9 @@ public final class LogStore implements DeviceStore {
 
     @Override
     public long roomBytes(MirrorId mirror) {
-        return thread.core().admission().roomBytes(mirror);
+        return thread.core().failure().isPresent()
+                ? Long.MAX_VALUE
+                : thread.core().admission().roomBytes(mirror);
     }
 
     /** Replaces the reservations of rewrites on this device, in the background. Thread-safe. */

@@ -186,6 +186,8 @@ class DeviceFailureTest {
             assertEquals(ErrorCode.IO, failed.code());
             assertTrue(failed.message().contains("Read-only"), failed.message());
             assertTrue(store.failure().orElseThrow().contains(Samples.DEVICE.toString()));
+            assertEquals(
+                    Long.MAX_VALUE, store.roomBytes(Samples.M2), "no write is refused for space");
             for (StoreRequest later :
                     List.of(
                             new StoreRequest.Sync(),
