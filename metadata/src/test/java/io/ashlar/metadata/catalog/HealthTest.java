@@ -404,6 +404,36 @@ class HealthTest {
     }
 
     @Test
+    void aFullDeviceCountsOnlyWhereItsMirrorIsWritten() {
+        VolumeView db = create("db", 3);
+        VolumeView other = create("other", 3);
+        free(2, 0);
+        assertEquals(new Answer.Outages(0, 2), catalog.ask(new Query.CountOutages()));
+
+        submit(new Command.AcquireLease(other.volume().id(), holder(1, 1), false));
+        for (ExtentRow extent : other.extents()) {
+            List<MirrorId> kept =
+                    other.locations().values().stream()
+                            .filter(at ->
+                                    at.extent().equals(extent.id())
+                                            && !at.server().equals(server(2)))
+                            .map(LocationRow::mirror)
+                            .sorted()
+                            .toList();
+            submit(
+                    new Command.ChangeMembers(
+                            List.of(
+                                    new Command.Activate(
+                                            extent.id(), 1, extent.setVersion(), kept, 1, false))));
+        }
+
+        assertEquals(
+                List.of(Verdict.NO, Verdict.YES),
+                List.of(condition(db).writable(), condition(other).writable()));
+        assertEquals(new Answer.Outages(0, 1), catalog.ask(new Query.CountOutages()));
+    }
+
+    @Test
     void aMirrorOnAHungDeviceIsNotUsable() {
         VolumeView db = create("db", 3);
         VolumeView strict = create("strict", new VolumePolicy(3, 3));

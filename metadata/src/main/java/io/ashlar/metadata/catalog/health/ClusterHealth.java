@@ -8,6 +8,7 @@ import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.Verdict;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeFault;
@@ -58,8 +59,10 @@ public final class ClusterHealth {
     private final Set<VolumeId> degradedIds;
     private final Set<VolumeId> withoutMirror;
 
-    /** The volumes with a suspect mirror or one on a full or hung device. */
+    /** The volumes with a suspect mirror, or one on a hung device. */
     private final Set<VolumeId> affected = new HashSet<>();
+
+    private final Set<VolumeId> onFullDevice = new HashSet<>();
 
     private final Set<VolumeId> unsettled = new HashSet<>();
     private final Volumes degraded = new Volumes();
@@ -83,13 +86,10 @@ public final class ClusterHealth {
         this.keyUse = KeyUse.of(tables);
         health.states().suspectExtents().forEach(this::addSuspect);
         for (DeviceRow device : tables.devices().rows()) {
-            if (health.space().on(device.id()) == Verdict.NO
-                    || health.states().hung().contains(device.id())) {
-                tables.placed()
-                        .scan(
-                                DeviceMirror.first(device.id()),
-                                DeviceMirror.last(device.id()),
-                                (_, at) -> affected.add(at.volume()));
+            if (health.states().hung().contains(device.id())) {
+                addVolumes(device.id(), affected);
+            } else if (health.space().on(device.id()) == Verdict.NO) {
+                addVolumes(device.id(), onFullDevice);
             }
         }
         tables.unsettled().scan((_, volume) -> unsettled.add(volume));
@@ -103,9 +103,18 @@ public final class ClusterHealth {
         }
     }
 
+    private void addVolumes(DeviceId device, Set<VolumeId> to) {
+        tables.placed()
+                .scan(
+                        DeviceMirror.first(device),
+                        DeviceMirror.last(device),
+                        (_, at) -> to.add(at.volume()));
+    }
+
     private Set<VolumeId> candidates() {
         Set<VolumeId> candidates = new HashSet<>(degradedIds);
         candidates.addAll(affected);
+        candidates.addAll(onFullDevice);
         candidates.addAll(unsettled);
         if (!withoutMirror.isEmpty()) { // any clone may read from one of these through its parent
             tables.table(Schema.CLONES).scan((_, clone) -> candidates.add(clone));
@@ -129,15 +138,19 @@ public final class ClusterHealth {
         if (degradedIds.contains(id)) {
             degraded.add(volume);
         }
+        // During a move, a volume may have enough mirrors, but on too few servers.
+        boolean incomplete = degradedIds.contains(id) || unsettled.contains(id);
         if (withoutMirror.contains(id)
                 || isOut(health.parents().of(volume.origin()))
                 || isOut(health.keys().of(volume))) {
             unavailable.add(volume);
         } else if (affected.contains(id)
-                // During a move, a volume may have enough mirrors, but on too few servers.
-                || (volume.policy().minCopies() > 1
-                        && (degradedIds.contains(id) || unsettled.contains(id)))) {
+                || (incomplete && (volume.policy().minCopies() > 1 || onFullDevice.contains(id)))) {
             count(volume, health.of(volume));
+        } else if (onFullDevice.contains(id)
+                && !volume.deleted()
+                && RewriteRow.describe(volume).isEmpty()) {
+            unwritable++; // all its mirrors are usable, so its extents need not be read
         }
     }
 
