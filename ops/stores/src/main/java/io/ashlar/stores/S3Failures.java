@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
@@ -39,15 +40,21 @@ record S3Failures(String bucket, String endpoint, String region) {
 
     private static final Set<Integer> TRANSIENT_STATUS = Set.of(408, 429);
     private static final Set<Integer> PERMANENT_STATUS = Set.of(501, 505, 507);
+
+    /** In addition to the codes that the SDK recognizes as throttling, such as SlowDown. */
     private static final Set<String> TRANSIENT_CODES =
             Set.of(
                     "BadDigest",
                     "IncompleteBody",
                     "InternalError",
+                    "KMS.ThrottlingException",
+                    "LimitExceededException",
                     "OperationAborted",
+                    "PriorRequestNotComplete",
                     "RequestTimeout",
-                    "SlowDown",
+                    "RequestTimeoutException",
                     "XAmzContentSHA256Mismatch");
+
     private static final Set<String> CREDENTIAL_CODES =
             Set.of("InvalidAccessKeyId", "InvalidToken", "SignatureDoesNotMatch");
     private static final Set<String> REGION_CODES =
@@ -108,7 +115,9 @@ record S3Failures(String bucket, String endpoint, String region) {
                     case StorageException found ->
                             permanent(found.code(), String.valueOf(found.getMessage()));
                     case Credentials.Unavailable _ ->
-                            unavailable("no AWS credentials: " + e.getMessage(), answered);
+                            unavailable(
+                                    "no AWS credentials: " + e.getMessage(),
+                                    answered || isThrottling(e));
                     case Attempt.Stalled _, UncheckedIOException _ -> network(e, answered);
                     case SdkException _ when sent -> network(e, answered);
                     case SdkException _, IllegalArgumentException _ ->
@@ -157,6 +166,7 @@ record S3Failures(String bucket, String endpoint, String region) {
                 "HTTP %d %s%s".formatted(status, code, text.isEmpty() ? "" : ": " + text).strip();
         if (TRANSIENT_STATUS.contains(status)
                 || TRANSIENT_CODES.contains(code)
+                || isThrottling(e)
                 || (status >= 500 && !PERMANENT_STATUS.contains(status))) {
             return unavailable(
                     "%s answers %s%s"
@@ -253,6 +263,13 @@ record S3Failures(String bucket, String endpoint, String region) {
 
     private static Stream<Throwable> causes(Throwable e) {
         return Stream.iterate(e, Objects::nonNull, Throwable::getCause);
+    }
+
+    private static boolean isThrottling(Throwable e) {
+        return causes(e)
+                .anyMatch(cause ->
+                        cause instanceof AwsServiceException error
+                                && error.isThrottlingException());
     }
 
     private static boolean has(Throwable e, Class<? extends Throwable> cause) {

@@ -95,6 +95,23 @@ class S3RetriesTest extends OnBucket {
     }
 
     @Test
+    void retriesThrottlingThatIsReportedWithStatus400() {
+        List<String> codes =
+                List.of(
+                        "Throttling",
+                        "ThrottlingException",
+                        "KMS.ThrottlingException",
+                        "RequestLimitExceeded",
+                        "BandwidthLimitExceeded",
+                        "LimitExceededException",
+                        "PriorRequestNotComplete",
+                        "RequestTimeoutException");
+        codes.forEach(code -> server.next(1, error(400, code, "the request quota is exceeded")));
+        open().write("a", DATA);
+        assertEquals(codes.size() + 1, server.requests().size());
+    }
+
+    @Test
     void retriesEveryTransientFailureOfAWrite() {
         List<HttpHandler> failures =
                 List.of(
