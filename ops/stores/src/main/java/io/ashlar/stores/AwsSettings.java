@@ -2,11 +2,16 @@ package io.ashlar.stores;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +28,7 @@ final class AwsSettings {
 
     private final Map<String, String> environment;
     private final ProfileFile files;
+    private final List<String> warnings = new ArrayList<>();
 
     AwsSettings(Map<String, String> environment) {
         this.environment = environment;
@@ -41,15 +47,46 @@ final class AwsSettings {
         files = both.build();
     }
 
-    private static Optional<ProfileFile> read(Path file, ProfileFile.Type type) {
+    private Optional<ProfileFile> read(Path file, ProfileFile.Type type) {
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
             return Optional.empty();
         }
         try {
-            return Optional.of(ProfileFile.builder().content(file).type(type).build());
-        } catch (IllegalArgumentException | IllegalStateException | UncheckedIOException e) {
+            String text = ProfileText.read(file);
+            ProfileFile parsed =
+                    ProfileFile.builder()
+                            .content(
+                                    new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)))
+                            .type(type)
+                            .build();
+            if (parsed.profile(profileName()).isEmpty()) {
+                warnOfOtherCase(file, text);
+            }
+            return Optional.of(parsed);
+        } catch (IllegalArgumentException
+                | IllegalStateException
+                | IOException
+                | UncheckedIOException e) {
             throw invalid("cannot read %s: %s".formatted(file, e.getMessage()));
         }
+    }
+
+    private void warnOfOtherCase(Path file, String text) {
+        String name = profileName();
+        text.lines()
+                .filter(line ->
+                        line.equalsIgnoreCase("[" + name + "]")
+                                || line.equalsIgnoreCase("[profile " + name + "]"))
+                .filter(line -> !line.endsWith(name + "]"))
+                .forEach(line ->
+                        warnings.add(
+                                "%s: the section %s is ignored, because the profile in use is '%s' and names are case-sensitive"
+                                        .formatted(file, line, name)));
+    }
+
+    /** Probable mistakes in the files that do not prevent their use. */
+    List<String> warnings() {
+        return List.copyOf(warnings);
     }
 
     AwsSettings reloaded() {
@@ -68,9 +105,11 @@ final class AwsSettings {
         return files.profile(profileName());
     }
 
-    /** An empty variable counts as unset. */
+    /** The value without surrounding spaces. An empty variable counts as unset. */
     Optional<String> variable(String name) {
-        return Optional.ofNullable(environment.get(name)).filter(value -> !value.isEmpty());
+        return Optional.ofNullable(environment.get(name))
+                .map(ProfileText::trim)
+                .filter(value -> !value.isEmpty());
     }
 
     private Optional<String> property(String name) {
@@ -124,7 +163,7 @@ final class AwsSettings {
 
     /** Whether the bucket is named in the path of a URL, and not in its host. */
     boolean pathStyle() {
-        return switch (property("s3.addressing_style").orElse("auto")) {
+        return switch (property("s3.addressing_style").orElse("auto").toLowerCase(Locale.ROOT)) {
             case "path" -> true;
             case "virtual" -> false;
             default -> endpoint("s3").isPresent();

@@ -2,8 +2,11 @@ package io.ashlar.stores;
 
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -56,24 +59,58 @@ record CredentialSources(AwsSettings settings, Region region, SdkHttpClient http
 
     private Optional<AwsCredentialsProvider> environment() {
         return keys(
-                settings.variable("AWS_ACCESS_KEY_ID"),
-                settings.variable("AWS_SECRET_ACCESS_KEY"),
-                settings.variable("AWS_SESSION_TOKEN"));
+                "the environment",
+                settings::variable,
+                "AWS_ACCESS_KEY_ID",
+                "AWS_SECRET_ACCESS_KEY",
+                "AWS_SESSION_TOKEN");
     }
 
+    private static Optional<AwsCredentialsProvider> keys(Profile profile) {
+        return keys(
+                "the profile '%s'".formatted(profile.name()),
+                profile::property,
+                "aws_access_key_id",
+                "aws_secret_access_key",
+                "aws_session_token");
+    }
+
+    /** Either half of a key pair selects its source, so that a misspelled name is an error. */
     private static Optional<AwsCredentialsProvider> keys(
-            Optional<String> id, Optional<String> secret, Optional<String> token) {
-        if (id.isEmpty() || secret.isEmpty()) {
+            String source,
+            Function<String, Optional<String>> values,
+            String idName,
+            String secretName,
+            String tokenName) {
+        if (values.apply(idName).isEmpty() && values.apply(secretName).isEmpty()) {
             return Optional.empty();
         }
+        for (String name : List.of(idName, secretName)) {
+            if (values.apply(name).orElse("").isEmpty()) {
+                throw AwsSettings.invalid(
+                        "%s is missing or empty in %s; set both %s and %s, or neither"
+                                .formatted(name, source, idName, secretName));
+            }
+        }
+        String id = values.apply(idName).orElseThrow();
+        String secret = values.apply(secretName).orElseThrow();
+        String token = values.apply(tokenName).orElse("");
+        checkHeaderValue(idName + " in " + source, id);
+        checkHeaderValue(tokenName + " in " + source, token);
         return Optional.of(
                 StaticCredentialsProvider.create(
                         token.isEmpty()
-                                ? AwsBasicCredentials.create(id.get().strip(), secret.get().strip())
-                                : AwsSessionCredentials.create(
-                                        id.get().strip(),
-                                        secret.get().strip(),
-                                        token.get().strip())));
+                                ? AwsBasicCredentials.create(id, secret)
+                                : AwsSessionCredentials.create(id, secret, token)));
+    }
+
+    private static void checkHeaderValue(String setting, String value) {
+        OptionalInt wrong = value.codePoints().filter(c -> c < ' ' || c > '~').findFirst();
+        if (wrong.isPresent()) {
+            throw AwsSettings.invalid(
+                    "%s contains the character U+%04X; remove it"
+                            .formatted(setting, wrong.getAsInt()));
+        }
     }
 
     private Optional<AwsCredentialsProvider> selectedProfile() {
@@ -90,15 +127,28 @@ record CredentialSources(AwsSettings settings, Region region, SdkHttpClient http
         if (role.isPresent()) {
             return Optional.of(role(profile, role.get(), visited));
         }
-        if (Stream.of("aws_access_key_id", "credential_process", "sso_session", "sso_start_url")
+        if (Stream.of("credential_process", "sso_session", "sso_start_url")
                 .allMatch(name -> profile.property(name).isEmpty())) {
-            return Optional.empty();
+            Optional<AwsCredentialsProvider> keys = keys(profile);
+            if (keys.isEmpty()) {
+                refuseIncomplete(profile, "role_arn", "source_profile", "web_identity_token_file");
+                refuseIncomplete(profile, "sso_session", "sso_account_id", "sso_role_name");
+            }
+            return keys;
         }
         return Optional.of(
                 ProfileCredentialsProvider.builder()
                         .profileFile(settings.files())
                         .profileName(profile.name())
                         .build());
+    }
+
+    private static void refuseIncomplete(Profile profile, String missing, String... dependents) {
+        for (String name : dependents) {
+            if (profile.property(name).isPresent()) {
+                throw wrong(profile, "has %s, but no %s".formatted(name, missing));
+            }
+        }
     }
 
     private AwsCredentialsProvider role(Profile profile, String role, Set<String> visited) {
@@ -130,10 +180,7 @@ record CredentialSources(AwsSettings settings, Region region, SdkHttpClient http
         if (parent.isPresent()) {
             Optional<AwsCredentialsProvider> source =
                     parent.get().equals(profile.name())
-                            ? keys(
-                                    profile.property("aws_access_key_id"),
-                                    profile.property("aws_secret_access_key"),
-                                    profile.property("aws_session_token"))
+                            ? keys(profile)
                             : settings.files()
                                     .profile(parent.get())
                                     .flatMap(found -> profile(found, visited));

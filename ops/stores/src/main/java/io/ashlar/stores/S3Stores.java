@@ -20,6 +20,8 @@ import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.InstanceProfileRegionProvider;
 import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
@@ -67,6 +69,8 @@ public final class S3Stores implements ObjectStores {
         }
         String path = Objects.requireNonNullElse(address.getPath(), "").replaceAll("^/+|/+$", "");
         AwsSettings settings = new AwsSettings(environment);
+        settings.warnings().forEach(warnings);
+        hideUnparsableFilesFromSdk();
         // This property applies to the clients that the SDK builds internally, such as the one for
         // single sign-on.
         System.setProperty(
@@ -93,6 +97,21 @@ public final class S3Stores implements ObjectStores {
             http.close();
             throw new StorageException(
                     ErrorCode.INVALID, "an AWS setting is not valid: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * The SDK parses the original files for every client, even one that is given other profiles,
+     * and fails on much that {@link ProfileText} accepts. Files that it can parse stay visible,
+     * because its internal clients have no other source of settings.
+     */
+    private static void hideUnparsableFilesFromSdk() {
+        try {
+            ProfileFile.defaultProfileFile();
+        } catch (IllegalArgumentException | IllegalStateException _) {
+            System.setProperty(ProfileFileSystemSetting.AWS_CONFIG_FILE.property(), "/dev/null");
+            System.setProperty(
+                    ProfileFileSystemSetting.AWS_SHARED_CREDENTIALS_FILE.property(), "/dev/null");
         }
     }
 

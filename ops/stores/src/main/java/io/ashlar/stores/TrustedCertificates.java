@@ -1,7 +1,9 @@
 package io.ashlar.stores;
 
+import io.ashlar.common.config.TextFile;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -98,7 +100,10 @@ final class TrustedCertificates {
 
     private static List<Certificate> read(Path bundle) throws IOException, CertificateException {
         CertificateFactory factory = CertificateFactory.getInstance("X.509");
-        String text = Files.readString(bundle, StandardCharsets.ISO_8859_1);
+        String text;
+        try (BufferedReader in = TextFile.open(bundle)) {
+            text = in.readAllAsString();
+        }
         List<Certificate> found = new ArrayList<>();
         for (String pem : PEM.matcher(text).results().map(MatchResult::group).toList()) {
             try {

@@ -8,11 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.objects.ObjectStore;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +24,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.profiles.Profile;
+import software.amazon.awssdk.services.sts.model.StsException;
 
 /** Profiles, regions, endpoints, certificates and each source of credentials. */
 @Tag("long")
@@ -36,6 +41,9 @@ class AwsSettingsTest extends OnBucket {
     private static final String CONTAINER_ENDPOINT = "aws.containerServiceEndpoint";
     private static final String CONTAINER_URI = "aws.containerCredentialsFullUri";
     private static final String CONTAINER_TOKEN = "aws.containerAuthorizationTokenFile";
+
+    private static final String CONFIG_FILE = "aws.configFile";
+    private static final String CREDENTIALS_FILE = "aws.sharedCredentialsFile";
 
     private IdentityServer identity;
 
@@ -52,7 +60,13 @@ class AwsSettingsTest extends OnBucket {
 
     @AfterEach
     void stopIdentityServer() {
-        List.of(METADATA_ENDPOINT, CONTAINER_ENDPOINT, CONTAINER_URI, CONTAINER_TOKEN)
+        List.of(
+                        METADATA_ENDPOINT,
+                        CONTAINER_ENDPOINT,
+                        CONTAINER_URI,
+                        CONTAINER_TOKEN,
+                        CONFIG_FILE,
+                        CREDENTIALS_FILE)
                 .forEach(System::clearProperty);
         identity.close();
     }
@@ -174,6 +188,125 @@ class AwsSettingsTest extends OnBucket {
     }
 
     @Test
+    void refusesHalfOfAKeyPairInPlaceOfUsingAnotherIdentity() throws IOException {
+        defaultKeys("not-to-be-used");
+        environment.put("AWS_ACCESS_KEY_ID", "backup");
+        fails(ErrorCode.UNAVAILABLE, () -> open().delete("a"), "AWS_SECRET_ACCESS_KEY is missing");
+        environment.put("AWS_ACCESS_KEY_ID", "");
+        environment.put("AWS_SECRET_ACCESS_KEY", "secret");
+        fails(ErrorCode.UNAVAILABLE, () -> open().delete("a"), "AWS_ACCESS_KEY_ID is missing");
+
+        environment.remove("AWS_SECRET_ACCESS_KEY");
+        environment.put("AWS_ROLE_ARN", ROLE);
+        environment.put("AWS_WEB_IDENTITY_TOKEN_FILE", write("token", "other").toString());
+        for (Map.Entry<String, String> half :
+                Map.of(
+                                "aws_secret_access_key = secret", "aws_access_key_id is missing",
+                                "aws_access_key_id = backup", "aws_secret_access_key is missing",
+                                "aws_access_key_id =\naws_secret_access_key =",
+                                        "aws_access_key_id is missing",
+                                "source_profile = other", "no role_arn",
+                                "sso_role_name = backup", "no sso_session")
+                        .entrySet()) {
+            write(".aws/credentials", "[default]\n" + half.getKey());
+            fails(ErrorCode.UNAVAILABLE, () -> open().delete("a"), "'default'", half.getValue());
+        }
+        assertEquals(List.of(), server.requests());
+        assertEquals(List.of(), identity.requests());
+    }
+
+    @Test
+    void filesMeanTheSameInEveryEncodingAndLayout() throws IOException {
+        String plain =
+                "[profile work]\nregion = eu-west-1\ns3 =\n  addressing_style = virtual\n"
+                        + KEYS.formatted("Key");
+        List<byte[]> files = new ArrayList<>();
+        for (String text :
+                List.of(
+                        plain,
+                        "\uFEFF" + plain,
+                        plain.replace("\n", "\r\n"),
+                        plain.replace("\n", " # note\n  ; comment\n"),
+                        plain.replace(" ", "\u00A0").replace("\n", "\u200B\u00A0\n"),
+                        plain.replace(" =", ":"),
+                        plain.indent(2),
+                        plain.replace("profile", "Profile")
+                                .replace("aws_", "AWS_")
+                                .replace("region", "Region")
+                                .replace(
+                                        "addressing_style = virtual", "Addressing_Style = Virtual"),
+                        plain + "AWS_ACCESS_KEY_ID = ignored-by-earlier-releases\n")) {
+            files.add(text.getBytes(StandardCharsets.UTF_8));
+        }
+        files.add(plain.getBytes(StandardCharsets.UTF_16));
+        files.add(plain.getBytes(StandardCharsets.UTF_16LE));
+        files.add(("# Zürich\n" + plain).getBytes(StandardCharsets.ISO_8859_1));
+        environment.put("AWS_PROFILE", "work");
+        for (byte[] file : files) {
+            Files.write(home.resolve(".aws/config"), file);
+            AwsSettings settings = new AwsSettings(environment);
+            Profile profile = settings.profile().orElseThrow();
+            assertEquals(
+                    List.of("Key", "secret", "eu-west-1", false),
+                    List.of(
+                            profile.property("aws_access_key_id").orElse(""),
+                            profile.property("aws_secret_access_key").orElse(""),
+                            settings.region().orElse(""),
+                            settings.pathStyle()),
+                    new String(file, StandardCharsets.UTF_8));
+        }
+    }
+
+    @Test
+    void opensAStoreAlthoughTheSdkCannotParseTheFiles() throws IOException {
+        Path file = write(".aws/credentials", "\uFEFF[default]\n" + KEYS.formatted("Key"));
+        System.setProperty(CREDENTIALS_FILE, file.toString());
+        assertEquals("Key us-east-1", signer(open()));
+    }
+
+    @Test
+    void removesSpacesAroundAKeyAndNamesOneInsideIt() throws IOException {
+        write(
+                ".aws/credentials",
+                "[default]\nAWS_ACCESS_KEY_ID=\u00A0Key\nAWS_SECRET_ACCESS_KEY=s");
+        assertEquals("Key us-east-1", signer(open()));
+        environment.put("AWS_SECRET_ACCESS_KEY", "secret");
+        environment.put("AWS_ACCESS_KEY_ID", "Variable\u00A0\r");
+        assertEquals("Variable us-east-1", signer(open()));
+        environment.put("AWS_ACCESS_KEY_ID", "Vari\u00A0able");
+        fails(ErrorCode.UNAVAILABLE, () -> open().delete("a"), "AWS_ACCESS_KEY_ID", "U+00A0");
+    }
+
+    @Test
+    void warnsOfAProfileWhoseNameDiffersOnlyInCase() throws IOException {
+        config("[default]\n");
+        write(".aws/credentials", "[Default]\n" + KEYS.formatted("Key"));
+        fails(ErrorCode.UNAVAILABLE, () -> open().delete("a"), "none are configured");
+        write(".aws/credentials", "[default]\n");
+        config("[DEFAULT]\nregion = eu-west-1\n");
+        open();
+        config("[default]\n[profile Default]\n");
+        open();
+        assertEquals(2, warnings.size(), warnings::toString);
+        assertTrue(
+                warnings.getFirst().contains("credentials: the section [Default]"),
+                warnings::toString);
+    }
+
+    @Test
+    void retriesAThrottledRequestForTheFirstCredentials() {
+        S3Failures failures = new S3Failures("vault", "the server", "us-east-1");
+        RuntimeException throttled =
+                new Credentials.Unavailable(
+                        StsException.builder()
+                                .statusCode(400)
+                                .awsErrorDetails(
+                                        AwsErrorDetails.builder().errorCode("Throttling").build())
+                                .build());
+        assertTrue(failures.classify(S3Operation.READ, "a", throttled, false, false).isTransient());
+    }
+
+    @Test
     void runsACredentialProcess() throws IOException {
         Path output =
                 write(
@@ -288,6 +421,7 @@ class AwsSettingsTest extends OnBucket {
         open().write("a", new byte[1]);
         config("[default]\nca_bundle = " + other);
         fails(ErrorCode.UNAVAILABLE, () -> open().list(""), "not trusted");
+        Files.writeString(authority, Files.readString(authority), StandardCharsets.UTF_16);
         environment.put("AWS_CA_BUNDLE", authority.toString());
         assertEquals(1, open().list("").size());
 
