@@ -203,6 +203,10 @@ record S3Failures(String bucket, String endpoint, String region) {
         Optional<String> bucketRegion =
                 header(e, "x-amz-bucket-region").filter(named -> !named.equals(region));
         Optional<Instant> serverTime = skewedServerTime(e);
+        if (e.statusCode() == 407) {
+            return "%s answers %s; check the user and the password in the proxy's URL"
+                    .formatted(endpoint, said);
+        }
         if (code.equals("NoSuchBucket")) {
             return "bucket '%s' does not exist at %s; create it, or correct the store's address"
                     .formatted(bucket, endpoint);

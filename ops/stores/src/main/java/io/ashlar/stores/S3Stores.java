@@ -6,6 +6,7 @@ import io.ashlar.common.objects.ObjectStore;
 import io.ashlar.common.objects.ObjectStores;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -76,16 +77,14 @@ public final class S3Stores implements ObjectStores {
         System.setProperty(
                 SdkSystemSetting.AWS_EC2_METADATA_DISABLED.property(),
                 Boolean.toString(!settings.instanceMetadata()));
-        Optional<URI> endpoint = settings.endpoint("s3");
+
         OptionalInt maxAttempts = settings.maxAttempts();
         Region region = region(settings);
-        SdkHttpClient http = http(settings);
-        Credentials credentials = new Credentials(new CredentialSources(settings, region, http));
+        Proxies proxies = new Proxies(settings);
         S3Failures failures =
-                new S3Failures(
-                        bucket,
-                        endpoint.map(URI::toString).orElse("Amazon S3 in " + region),
-                        region.id());
+                new S3Failures(bucket, serverName(settings, bucket, region, proxies), region.id());
+        SdkHttpClient http = http(settings, proxies);
+        Credentials credentials = new Credentials(new CredentialSources(settings, region, http));
         try {
             return new S3Store(
                     client(settings, region, credentials, http),
@@ -115,6 +114,17 @@ public final class S3Stores implements ObjectStores {
         }
     }
 
+    /** The server and the route to it, for messages. */
+    private static String serverName(
+            AwsSettings settings, String bucket, Region region, Proxies proxies) {
+        Optional<URI> endpoint = settings.endpoint("s3");
+        String host = endpoint.map(URI::getHost).orElse("s3." + region + ".amazonaws.com");
+        return endpoint.map(URI::toString).orElse("Amazon S3 in " + region)
+                + proxies.describe(
+                        endpoint.map(URI::getScheme).orElse("https").toLowerCase(Locale.ROOT),
+                        settings.pathStyle() ? host : bucket + "." + host);
+    }
+
     private static Region region(AwsSettings settings) {
         Optional<String> named = settings.region().map(String::strip);
         if (named.isPresent() && !named.get().isEmpty()) {
@@ -135,9 +145,9 @@ public final class S3Stores implements ObjectStores {
         }
     }
 
-    private SdkHttpClient http(AwsSettings settings) {
+    private SdkHttpClient http(AwsSettings settings, Proxies proxies) {
         TrustManager[] trust = TrustedCertificates.of(settings);
-        return Apache5HttpClient.builder()
+        return proxies.configure(Apache5HttpClient.builder())
                 .maxConnections(CONNECTIONS)
                 .connectionTimeout(CONNECT_TIMEOUT)
                 .connectionAcquisitionTimeout(limits.stall())
