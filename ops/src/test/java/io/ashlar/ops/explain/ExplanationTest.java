@@ -393,6 +393,7 @@ class ExplanationTest {
 
     @Test
     void namesTheDrainCommandForASlowDevice() {
+        reportKeys(Set.of());
         LocationRow at =
                 Objects.requireNonNull(
                         view().locations().get(view().extents().getFirst().mirrors().getFirst()));
