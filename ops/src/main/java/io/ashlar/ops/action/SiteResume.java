@@ -4,7 +4,6 @@ import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
@@ -29,7 +28,6 @@ import io.ashlar.ops.explain.Conditions;
 import io.ashlar.ops.report.ResumeReport;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -191,16 +189,13 @@ public final class SiteResume {
      */
     private void checkNotRunning() {
         Answer.Servers servers = servers();
-        Map<DeviceId, DeviceRow> devices = new HashMap<>();
-        servers.devices().forEach(device -> devices.put(device.id(), device));
+
         Set<ServerId> toProbe = new TreeSet<>();
         for (Waiting volume : waiting) {
             for (LocationRow at : abandoned(volume)) {
                 if (row(servers, at.server()).state() != ServerState.ALIVE) {
                     toProbe.add(at.server());
-                } else if (Optional.ofNullable(devices.get(at.device()))
-                        .filter(device -> device.state() == DeviceState.ONLINE)
-                        .isPresent()) {
+                } else if (isOnline(servers, at)) {
                     throw new StorageException(
                             ErrorCode.CONFLICT,
                             "server '%s' is alive: see 'ashlar explain %s' if volumes still wait for it, or power it off; nothing was changed"
@@ -270,6 +265,7 @@ public final class SiteResume {
         int resumed = 0;
         try {
             for (Waiting volume : waiting) {
+                checkStillReachable(volume);
                 override(volume, operator);
                 resumed++;
             }
@@ -281,6 +277,31 @@ public final class SiteResume {
         }
         waiting.forEach(this::awaitTakeover);
         return report(true);
+    }
+
+    /**
+     * An override gives up every unreachable mirror, also one that the operator was not asked
+     * about.
+     */
+    private void checkStillReachable(Waiting volume) {
+        Answer.Servers servers =
+                Answers.expect(metadata.ask(new Query.ListServers(false)), Answer.Servers.class);
+        for (LocationRow at : volume.view.locations().values()) {
+            if (volume.suspects.contains(at.mirror()) && !isOnline(servers, at)) {
+                throw new StorageException(
+                        ErrorCode.CONFLICT,
+                        "volume '%s' has meanwhile also lost its mirror on server '%s'"
+                                .formatted(VolumeReference.of(volume.view), at.server()));
+            }
+        }
+    }
+
+    private static boolean isOnline(Answer.Servers servers, LocationRow at) {
+        return row(servers, at.server()).state() == ServerState.ALIVE
+                && servers.devices().stream()
+                        .anyMatch(device ->
+                                device.id().equals(at.device())
+                                        && device.state() == DeviceState.ONLINE);
     }
 
     private void override(Waiting volume, String operator) {

@@ -236,6 +236,25 @@ class ResumeCliTest extends OnFakeSite {
     }
 
     @Test
+    void givesUpNoServerThatFailsBeforeTheReply() {
+        loseTheSite();
+        assertContains(
+                onTerminal(
+                        1,
+                        () -> {
+                            site.stop("server-2");
+                            return "y";
+                        }),
+                "also lost its mirror on server 'server-2'",
+                "run 'ashlar resume' again");
+        site.catalog
+                .tables()
+                .extents()
+                .rows()
+                .forEach(extent -> assertEquals(List.of(), extent.overrides()));
+    }
+
+    @Test
     void refusesBadNamesAndAnEarlierLeader() {
         loseTheSite();
         assertRefused(1, "--accept-loss --without server-3,sever-2", "no server 'sever-2'");
