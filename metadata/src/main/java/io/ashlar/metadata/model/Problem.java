@@ -82,12 +82,12 @@ public record Problem(String kind, String subject, String message) {
     /** A server's maintenance mode expired before the operator ended it. */
     public static final String MAINTENANCE_EXPIRED = "maintenance-expired";
 
-    /**
-     * A certificate of a daemon expires within 30 days, or a CA certificate does or has expired.
-     */
+    /** A certificate that a daemon uses expires within 30 days. */
     @Internal public static final String CERTIFICATE_EXPIRING = "certificate-expiring";
 
-    /** A daemon's own certificate has expired. For a server, the subject is the server's name. */
+    /**
+     * A certificate that a daemon uses has expired. For a server's own, the subject is its name.
+     */
     @Internal public static final String CERTIFICATE_EXPIRED = "certificate-expired";
 
     /** An API token expires soon, or has just expired. The subject is its name. */

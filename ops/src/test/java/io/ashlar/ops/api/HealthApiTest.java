@@ -84,6 +84,13 @@ class HealthApiTest {
                         new DaemonName(DaemonName.Kind.SERVER, "server-1"), List.of(soon)));
         assertEquals("certificate-expiring", get("health").at("/problems/0/kind").asText());
         assertTrue(get("health").get("healthy").asBoolean());
+
+        CertificateExpiry expiredAuthority = new CertificateExpiry("/tls/ca.pem", true, -1);
+        api.cluster.submit(
+                new Command.ReportCertificates(
+                        new DaemonName(DaemonName.Kind.SERVER, "server-1"),
+                        List.of(expiredAuthority)));
+        assertFalse(get("health").get("healthy").asBoolean());
     }
 
     @Test

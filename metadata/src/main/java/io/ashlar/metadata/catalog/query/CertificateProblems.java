@@ -46,7 +46,7 @@ final class CertificateProblems {
     private static Problem own(DaemonName daemon, CertificateExpiry one, long now) {
         boolean expired = one.atMillis() < now;
         return new Problem(
-                expired ? Problem.CERTIFICATE_EXPIRED : Problem.CERTIFICATE_EXPIRING,
+                kind(one, now),
                 daemon.kind() == DaemonName.Kind.SERVER
                         ? daemon.name()
                         : daemon.unit() + ":" + daemon.name(),
@@ -66,7 +66,7 @@ final class CertificateProblems {
                         .map(DaemonName::toString)
                         .collect(Collectors.joining(", "));
         return new Problem(
-                Problem.CERTIFICATE_EXPIRING,
+                kind(one, now),
                 one.file(),
                 "the CA certificate in %s %s: replace it, then send SIGHUP to each daemon that still uses it (%s%s)"
                         .formatted(
@@ -76,6 +76,10 @@ final class CertificateProblems {
                                 daemons.size() > MAX_NAMED
                                         ? " and " + (daemons.size() - MAX_NAMED) + " more"
                                         : ""));
+    }
+
+    private static String kind(CertificateExpiry one, long now) {
+        return one.atMillis() < now ? Problem.CERTIFICATE_EXPIRED : Problem.CERTIFICATE_EXPIRING;
     }
 
     private static String when(CertificateExpiry one, long now) {
