@@ -139,6 +139,10 @@ final class HealthIsTrue {
         if (claimed.readable() == Verdict.YES && claimed.tolerance().isEmpty()) {
             throw new Violation(NAME, "the tolerance is unknown: " + claimed);
         }
+        if (claimed.readable() == Verdict.YES
+                && claimed.fault(VolumeFault.Kind.SUSPECT).isPresent()) {
+            settle(); // the leader learns of the probe's resync only with the next heartbeat
+        }
     }
 
     private static boolean agrees(boolean works, Verdict claimed, Verdict after) {
