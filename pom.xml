@@ -47,20 +47,20 @@
 
     <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>11.8.1</rocksdb.version>
-    <!-- 4.2.18 is the newest release whose native classifier jars are generally available. -->
-    <netty.version>4.2.18.Final</netty.version>
+    <!-- Before raising it, check that the native classifier jars of the new release are available. -->
+    <netty.version>4.2.21.Final</netty.version>
     <metrics.version>4.2.40</metrics.version>
     <jmxexporter.version>1.6.0</jmxexporter.version>
     <prometheus.version>1.8.0</prometheus.version>
     <protobuf.version>4.33.1</protobuf.version>
-    <zstd.version>1.5.7-9</zstd.version>
+    <zstd.version>1.5.7-28</zstd.version>
     <awssdk.version>2.59.7</awssdk.version>
     <grpc.version>1.86.0</grpc.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.18</slf4j.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.8</logback.version>
     <jspecify.version>1.0.0</jspecify.version>
-    <jackson.version>2.22.4</jackson.version>
+    <jackson.version>2.23.0</jackson.version>
     <junit.version>5.14.4</junit.version>
     <!-- When Maven runs on an older JDK, Surefire and Failsafe 3.5 cannot fork twice, and 3.6.0
          succeeds without running any test. -->
