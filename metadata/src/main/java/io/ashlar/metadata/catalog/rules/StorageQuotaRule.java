@@ -11,13 +11,11 @@ import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerReport;
-import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
@@ -27,10 +25,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Checks a token's limits on stored bytes and snapshots. Writes are never refused for a quota, so a
@@ -87,16 +84,7 @@ public final class StorageQuotaRule {
     public static boolean exceededWhenApplied(
             TablesView tables, ScheduleRow schedule, Event.ScheduleFired fired) {
         return scheduleRefusal(
-                        tables,
-                        schedule,
-                        fired,
-                        token ->
-                                refusal(
-                                        tables,
-                                        Map.of(),
-                                        withExactLimit(token, fired),
-                                        fired,
-                                        Optional.of(schedule)))
+                        tables, Map.of(), schedule, fired, token -> withExactLimit(token, fired))
                 .isPresent();
     }
 
@@ -114,17 +102,7 @@ public final class StorageQuotaRule {
      */
     public static void checkSchedule(
             TablesView tables, LeaderView leader, ScheduleRow schedule, Event.ScheduleFired fired) {
-        scheduleRefusal(
-                        tables,
-                        schedule,
-                        fired,
-                        token ->
-                                refusal(
-                                        tables,
-                                        leader.reports(),
-                                        token,
-                                        fired,
-                                        Optional.of(schedule)))
+        scheduleRefusal(tables, leader.reports(), schedule, fired, UnaryOperator.identity())
                 .ifPresent(why -> {
                     throw new Refusal(why);
                 });
@@ -132,16 +110,19 @@ public final class StorageQuotaRule {
 
     private static Optional<Answer.Rejected> scheduleRefusal(
             TablesView tables,
+            Map<ServerId, ServerReport> reports,
             ScheduleRow schedule,
             Event.ScheduleFired fired,
-            Function<TokenRow, Optional<Answer.Rejected>> check) {
+            UnaryOperator<TokenRow> checkedLimits) {
         List<TokenRow> tokens = tables.tokens().rows();
         for (String prefix : limitedPrefixes(tables, tokens, schedule)) {
             // The event's time makes planning and applying choose the same tokens.
             Iterator<TokenRow> candidates =
                     inForce(tokens, prefix, fired.snapshots().getFirst().atMillis()).iterator();
             while (candidates.hasNext()) {
-                Optional<Answer.Rejected> refusal = check.apply(candidates.next());
+                TokenRow token = checkedLimits.apply(candidates.next());
+                Optional<Answer.Rejected> refusal =
+                        refusal(tables, reports, token, fired, Optional.of(schedule));
                 if (refusal.isEmpty()) {
                     break;
                 }
@@ -186,17 +167,17 @@ public final class StorageQuotaRule {
     }
 
     /**
-     * Returns the snapshots that the latest runs of schedules have replaced, and that are about to
+     * Counts the snapshots that the latest runs of schedules have replaced, and that are about to
      * be deleted.
      */
-    private Stream<SnapshotKey> expiring(VolumeSpace volume) {
+    private long expiring(VolumeSpace volume) {
         return volume.snapshots().stream()
                 .map(SnapshotRow::schedule)
                 .filter(id -> id != 0)
                 .distinct()
                 .flatMap(id -> tables.schedules().get(id).stream())
                 .flatMap(row -> oldest(volume, row.id(), row.keep() + 1).stream())
-                .map(SnapshotRow::key);
+                .count();
     }
 
     /**
@@ -362,7 +343,6 @@ public final class StorageQuotaRule {
     }
 
     private Optional<Answer.Rejected> withSnapshots(List<SnapshotRow> planned) {
-
         Map<VolumeId, Long> counts =
                 planned.stream()
                         .collect(Collectors.groupingBy(SnapshotRow::volume, Collectors.counting()));
@@ -411,16 +391,16 @@ public final class StorageQuotaRule {
             return Optional.empty();
         }
         SpaceTotal total = new SpaceTotal();
-        List<SnapshotKey> expiring = new ArrayList<>();
+        long[] expiring = {0};
         forEachVolume(volume -> {
             total.add(volume);
             if (schedule.isPresent() && limit.snapshots() > 0) {
-                expiring(volume).forEach(expiring::add);
+                expiring[0] += expiring(volume);
             }
         });
         StorageQuota used = total.charged();
         StorageQuota after = used.plus(more);
-        if (exceeds(after.snapshots() - expiring.size(), limit.snapshots())) {
+        if (exceeds(after.snapshots() - expiring[0], limit.snapshots())) {
             return overQuota(
                     limit.snapshots() + " snapshots",
                     "%d exist, and this request adds %d"
