@@ -1,6 +1,10 @@
 # shellcheck shell=bash
 # Sourced by .ci/run and .ci/release: runs named stages, and prints their durations on exit.
 
+# The tests parse the output of other programs.
+export LC_ALL=C.UTF-8
+unset LANGUAGE
+
 stage_times=()
 current_stage=''
 stage_began=0

@@ -234,6 +234,6 @@ public final class MasterKeys implements Reloadable {
         if (path.isPresent()) {
             keys = read(path.get());
         }
-        return "%d master key%s of %s".formatted(keys.size(), keys.size() == 1 ? "" : "s", this);
+        return "%s master key%s of %s".formatted(keys.size(), keys.size() == 1 ? "" : "s", this);
     }
 }

@@ -506,7 +506,7 @@ final class ExtentCoordinator implements Writes.Listener {
     private boolean stepDownIfRolledBack(long seenElsewhere) {
         if (phase == Phase.ACTIVE && seenElsewhere > writes.lastSeq()) {
             stepDown(
-                    "this server was rolled back: change %d of extent %s exists, but its own last change is %d"
+                    "this server was rolled back: change %s of extent %s exists, but its own last change is %s"
                             .formatted(seenElsewhere, state.extent(), writes.lastSeq()));
         }
         return phase == Phase.DOWN;

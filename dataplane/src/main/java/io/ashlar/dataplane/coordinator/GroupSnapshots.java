@@ -115,7 +115,7 @@ final class GroupSnapshots {
                 releaseWrites(held.getKey());
                 giveUp(
                         held.getKey(),
-                        "writes were held back for %d ms".formatted(MAX_HOLD.toMillis()));
+                        "writes were held back for %s ms".formatted(MAX_HOLD.toMillis()));
             }
         }
     }

@@ -152,7 +152,7 @@ final class RouteSearch {
         String cause = host.epoch().flatMap(ServedEpoch::awaited).or(() -> missing).orElse(message);
         failed(
                 code,
-                "volume '%s' is not served within %d s: %s"
+                "volume '%s' is not served within %s s: %s"
                         .formatted(host.name(), TIMEOUT.toSeconds(), cause));
     }
 

@@ -406,8 +406,8 @@ public final class ServedEpoch {
             watcher.happened(
                     this,
                     (writesWait
-                                    ? "writes wait: an extent has fewer than %d in-sync copies"
-                                    : "writes resume: every extent has %d in-sync copies")
+                                    ? "writes wait: an extent has fewer than %s in-sync copies"
+                                    : "writes resume: every extent has %s in-sync copies")
                             .formatted(row.policy().minCopies()));
         }
     }

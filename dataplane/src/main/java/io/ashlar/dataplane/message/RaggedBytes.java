@@ -29,7 +29,7 @@ public record RaggedBytes(long offset, byte[] head, Payload blocks, byte[] tail)
                 || !(aligned || (headOnly && (offset & WITHIN) + head.length < Blocks.SIZE))
                 || head.length + blocks.blocks() + tail.length == 0) {
             throw new IllegalArgumentException(
-                    "%d + %d bytes, %d blocks, %d bytes"
+                    "%s + %s bytes, %s blocks, %s bytes"
                             .formatted(offset, head.length, blocks.blocks(), tail.length));
         }
     }

@@ -218,7 +218,7 @@ public final class SlowDevices {
             return Optional.empty();
         }
         return Optional.of(
-                "its %s take %d ms, and the median of its class is %d ms"
+                "its %s take %s ms, and the median of its class is %s ms"
                         .formatted(
                                 kind,
                                 series.micros.orElseThrow() / 1000,

@@ -38,12 +38,12 @@ public final class Labels {
     public static void check(Map<String, String> labels) {
         if (labels.size() > MAX_LABELS) {
             throw invalid(
-                    "a volume has at most %d labels, not %d".formatted(MAX_LABELS, labels.size()));
+                    "a volume has at most %s labels, not %s".formatted(MAX_LABELS, labels.size()));
         }
         labels.forEach(Labels::check);
         if (bytes(labels) > MAX_TOTAL_BYTES) {
             throw invalid(
-                    "the labels of a volume have at most %d bytes in total"
+                    "the labels of a volume have at most %s bytes in total"
                             .formatted(MAX_TOTAL_BYTES));
         }
     }
@@ -59,7 +59,7 @@ public final class Labels {
         }
         if (!Utf8.isOneLine(value) || Utf8.length(value) > MAX_VALUE_BYTES) {
             throw invalid(
-                    "the value of label '%s' must be text of at most %d bytes, without control characters"
+                    "the value of label '%s' must be text of at most %s bytes, without control characters"
                             .formatted(key, MAX_VALUE_BYTES));
         }
     }

@@ -19,7 +19,7 @@ public record UnreadableRange(VolumeId volume, long offset, long length, boolean
         return new Problem(
                 Problem.UNREADABLE,
                 volumeName,
-                "the %s of volume '%s' cannot finish, because no reachable mirror can read a block in the %s at offset %d: bring back any mirror that is down, or overwrite that range%s"
+                "the %s of volume '%s' cannot finish, because no reachable mirror can read a block in the %s at offset %s: bring back any mirror that is down, or overwrite that range%s"
                         .formatted(
                                 inherited ? "flatten" : "resync",
                                 volumeName,

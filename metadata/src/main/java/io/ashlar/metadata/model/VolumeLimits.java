@@ -48,7 +48,7 @@ public record VolumeLimits(long iops, long bytesPerSecond, Duration burst) {
     private static void check(long limit, long least, String of) {
         if (limit != 0 && (limit < least || limit > MOST)) {
             throw new IllegalArgumentException(
-                    "a limit of %d %s a second is out of range: use at least %d, or 0 for no limit"
+                    "a limit of %s %s a second is out of range: use at least %s, or 0 for no limit"
                             .formatted(limit, of, least));
         }
     }

@@ -121,7 +121,7 @@ public record VolumePolicy(
         }
         if (minCopies < 1 || minCopies > mirrors) {
             throw new IllegalArgumentException(
-                    "the minimum number of copies must be 1 to the number of mirrors (%d): %d"
+                    "the minimum number of copies must be 1 to the number of mirrors (%s): %s"
                             .formatted(mirrors, minCopies));
         }
     }

@@ -70,12 +70,12 @@ public record Strength(int peers, List<HostPort> silent) {
         }
         if (spare() == 0) {
             return Optional.of(
-                    "the loss of one of the %d metadata peers stops the group: add a third"
+                    "the loss of one of the %s metadata peers stops the group: add a third"
                             .formatted(peers));
         }
         return peers % 2 == 0
                 ? Optional.of(
-                        "%d metadata peers tolerate no more failures than %d do: add or remove one"
+                        "%s metadata peers tolerate no more failures than %s do: add or remove one"
                                 .formatted(peers, peers - 1))
                 : Optional.empty();
     }

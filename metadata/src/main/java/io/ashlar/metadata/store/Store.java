@@ -77,7 +77,7 @@ public final class Store implements AutoCloseable {
             if (format < FIRST_FORMAT || format > FORMAT) {
                 throw new StorageException(
                         ErrorCode.WRONG_VERSION,
-                        "the tables in %s have format %d, this version reads up to %d: start the version that wrote them, or a later one"
+                        "the tables in %s have format %s, this version reads up to %s: start the version that wrote them, or a later one"
                                 .formatted(directory, format, FORMAT));
             }
         }

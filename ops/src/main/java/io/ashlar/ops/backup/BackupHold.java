@@ -222,7 +222,7 @@ public final class BackupHold implements AutoCloseable {
             return Optional.of(
                     new StorageException(
                             ErrorCode.UNAVAILABLE,
-                            "the store has not accepted a write within %d s"
+                            "the store has not accepted a write within %s s"
                                     .formatted(timing.writeTimeout.toSeconds())));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

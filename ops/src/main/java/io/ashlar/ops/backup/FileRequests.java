@@ -196,7 +196,7 @@ final class FileRequests implements InterceptedStore.Interceptor {
     private StorageException stalled() {
         return new StorageException(
                 ErrorCode.UNAVAILABLE,
-                "%s has not answered for %d s: check its disk, or its mount and file server"
+                "%s has not answered for %s s: check its disk, or its mount and file server"
                         .formatted(description, limits.stall.toSeconds()));
     }
 }

@@ -118,7 +118,7 @@ final class KeyFile {
     }
 
     private String severalLines() {
-        return "the key file %s has %d lines".formatted(path, lines.size());
+        return "the key file %s has %s lines".formatted(path, lines.size());
     }
 
     private String publicText() {

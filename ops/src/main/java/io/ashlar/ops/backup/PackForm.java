@@ -161,6 +161,6 @@ final class PackForm {
     }
 
     private static String text(Place place) {
-        return "%s is damaged at %d".formatted(place.pack(), place.offset());
+        return "%s is damaged at %s".formatted(place.pack(), place.offset());
     }
 }

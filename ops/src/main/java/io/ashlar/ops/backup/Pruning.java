@@ -113,7 +113,7 @@ final class Pruning {
         if (!garbage.unreadable().isEmpty()) {
             throw new StorageException(
                     ErrorCode.CORRUPT,
-                    "deleted %d backups, but %s"
+                    "deleted %s backups, but %s"
                             .formatted(deleted.size(), spaceNotFreed(roots, garbage)));
         }
         return garbage.bytes() + repack(lock, garbage.compactable(), garbage.movable());

@@ -126,7 +126,7 @@ record Roots(
         if (!PackForm.hasMagic(bytes) && bytes.length != listed.get().bytes()) {
             throw new StorageException(
                     ErrorCode.UNAVAILABLE,
-                    "the store lists %s with %d bytes, but returns %d: check for a proxy, and try again"
+                    "the store lists %s with %s bytes, but returns %s: check for a proxy, and try again"
                             .formatted(object, listed.get().bytes(), bytes.length));
         }
         return !PackForm.hasMagic(bytes) && (!labelled || isStray(name, bytes))

@@ -240,7 +240,7 @@ final class VolumeLock implements AutoCloseable {
                 release(); // the interrupt ended a request to the store
             } else if (acquired) {
                 store.warn(
-                        "cannot release the lock %s, which expires after %d minutes: %s"
+                        "cannot release the lock %s, which expires after %s minutes: %s"
                                 .formatted(heartbeat, EXPIRY.toMinutes(), e.getMessage()));
             }
         } finally {

@@ -34,6 +34,7 @@ import java.nio.file.Path;
 import java.time.LocalTime;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -76,6 +77,8 @@ public final class Ashlar {
 
     /** Runs one command and exits with its exit code. */
     public static void main(String[] args) {
+        // First, so that no class of Ashlar or of a library sees the user's locale.
+        Locale.setDefault(Locale.ENGLISH);
         DnsCache.configure();
         Preloading.begin();
         // Ratis' gRPC uses java.util.logging. Route that to SLF4J instead of the terminal.

@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
 public record EventsReport(List<Event> events) implements Report {
 
     private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss").withZone(ZoneId.systemDefault());
+            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT)
+                    .withZone(ZoneId.systemDefault());
 
     /**
      * One cluster event.

@@ -19,7 +19,8 @@ import java.util.StringJoiner;
 public record ExplainReport(List<Explanation> explanations, long more) implements Report {
 
     private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss").withZone(ZoneId.systemDefault());
+            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT)
+                    .withZone(ZoneId.systemDefault());
 
     @Override
     public String text() {

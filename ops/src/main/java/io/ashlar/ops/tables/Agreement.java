@@ -151,17 +151,17 @@ public final class Agreement {
         if (description.extent() != extent.id().value()) {
             add(
                     volume.name(),
-                    "mirror %s on %s belongs to extent %d, not to extent %s"
+                    "mirror %s on %s belongs to extent %s, not to extent %s"
                             .formatted(id, there, description.extent(), extent.id()));
         } else if (description.accepted() > volume.lease().epoch()) {
             add(
                     volume.name(),
-                    "mirror %s on %s accepted epoch %d, but the tables end at epoch %d: the tables are older than the mirror"
+                    "mirror %s on %s accepted epoch %s, but the tables end at epoch %s: the tables are older than the mirror"
                             .formatted(id, there, description.accepted(), volume.lease().epoch()));
         } else if (description.stale() > 0 && extent.inSync().contains(id)) {
             add(
                     volume.name(),
-                    "mirror %s on %s is recorded as in sync but lacks %d blocks"
+                    "mirror %s on %s is recorded as in sync but lacks %s blocks"
                             .formatted(id, there, description.stale()));
         }
     }
@@ -185,7 +185,7 @@ public final class Agreement {
                     && !endsAt(description.last(), last, extent)) {
                 add(
                         description.volumeName(),
-                        "mirror %d on %s is recorded as in sync but ends before mirror %d on %s: this can happen after a power cut; otherwise the tables are out of date"
+                        "mirror %s on %s is recorded as in sync but ends before mirror %s on %s: this can happen after a power cut; otherwise the tables are out of date"
                                 .formatted(
                                         description.id(),
                                         found,
@@ -210,7 +210,7 @@ public final class Agreement {
         MirrorWords description = found.mirror();
         add(
                 description.volumeName(),
-                "mirror %d of volume %d is on %s but not in the tables: %s"
+                "mirror %s of volume %s is on %s but not in the tables: %s"
                         .formatted(
                                 description.id(),
                                 description.volume(),
@@ -227,7 +227,7 @@ public final class Agreement {
                     && !tables.cluster().knownSnapshots().has(cut.snapshot())) {
                 add(
                         volume.name(),
-                        "mirror %d on %s has snapshot %d, which is newer than the tables"
+                        "mirror %s on %s has snapshot %s, which is newer than the tables"
                                 .formatted(there.mirror().id(), there, cut.snapshot()));
             }
         }

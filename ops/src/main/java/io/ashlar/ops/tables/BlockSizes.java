@@ -52,7 +52,7 @@ public record BlockSizes(Map<String, Integer> byName) {
         if (!VolumeRow.isBlockSize(bytes) || volume.sizeBytes() % bytes != 0) {
             throw new StorageException(
                     ErrorCode.INVALID,
-                    "the block size of volume '%s' must be 512 or 4096, and divide its size of %d bytes"
+                    "the block size of volume '%s' must be 512 or 4096, and divide its size of %s bytes"
                             .formatted(volume.name(), volume.sizeBytes()));
         }
         return volume.withBlockBytes(bytes);

@@ -41,7 +41,7 @@ record DescriptionAges(Map<String, Long> daysBefore) {
                 .filter(daysBefore::containsKey)
                 .sorted()
                 .map(server ->
-                        "server '%s' was described %d days before the most recent description: any writes since then are not included"
+                        "server '%s' was described %s days before the most recent description: any writes since then are not included"
                                 .formatted(server, daysBefore.get(server)))
                 .toList();
     }

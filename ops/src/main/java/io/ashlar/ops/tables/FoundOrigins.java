@@ -57,7 +57,7 @@ final class FoundOrigins {
                 .flatMap(id ->
                         labelled(volume, id).filter(origin -> !isRecovered(origin)).stream()
                                 .map(origin ->
-                                        "%s from snapshot %d of volume %d, which is not being recovered: inherited blocks would read as zeros"
+                                        "%s from snapshot %s of volume %s, which is not being recovered: inherited blocks would read as zeros"
                                                 .formatted(
                                                         id == HEAD
                                                                 ? "it is a clone and inherits"

@@ -103,7 +103,7 @@ record FoundVolume(
         }
         places.forEach((index, there) ->
                 flaws.add(
-                        "%s has an extent at index %d, beyond the end of the volume"
+                        "%s has an extent at index %s, beyond the end of the volume"
                                 .formatted(there.values().iterator().next().getFirst(), index)));
         // A version without encryption drops the key from the labels of a device that it opens.
         Optional<WrappedKey> key =
@@ -137,12 +137,12 @@ record FoundVolume(
     }
 
     private static String disagree(int index, Collection<List<Found>> extents) {
-        return "its devices disagree about which extent is at index %d: %s"
+        return "its devices disagree about which extent is at index %s: %s"
                 .formatted(
                         index,
                         extents.stream()
                                 .map(List::getFirst)
-                                .map(found -> "%d on %s".formatted(found.mirror().extent(), found))
+                                .map(found -> "%s on %s".formatted(found.mirror().extent(), found))
                                 .collect(joining(", ")));
     }
 
@@ -154,7 +154,7 @@ record FoundVolume(
                                 .map(doubt ->
                                         extents.size() == 1
                                                 ? doubt
-                                                : "extent %d: %s".formatted(extent.id(), doubt)))
+                                                : "extent %s: %s".formatted(extent.id(), doubt)))
                 .toList();
     }
 

@@ -62,7 +62,7 @@ record InSyncEstimate(
                 current.stream()
                         .anyMatch(one -> current.stream().anyMatch(other -> !agree(one, other)));
         if (split) {
-            doubts.add("its mirrors disagree about the in-sync set of epoch %d".formatted(epoch));
+            doubts.add("its mirrors disagree about the in-sync set of epoch %s".formatted(epoch));
         }
         List<MirrorWords> able =
                 mirrors.stream().filter(mirror -> mirror.accepted() >= epoch).toList();
@@ -128,7 +128,7 @@ record InSyncEstimate(
                 .filter(mirror -> mirror.last().compareTo(furthest) > 0)
                 .findFirst()
                 .map(mirror ->
-                        "mirror %d has an unfinished resync, but has later writes than any complete mirror found"
+                        "mirror %s has an unfinished resync, but has later writes than any complete mirror found"
                                 .formatted(mirror.id()));
     }
 

@@ -66,7 +66,7 @@ record Inventory(UUID cluster, Map<Long, List<Found>> volumes) {
                     Optional.ofNullable(mirrors.put(mirror.id(), found))
                             .ifPresent(other -> {
                                 throw refused(
-                                        "mirror %d of volume '%s' is on %s and on %s: describe the servers without the wrong device"
+                                        "mirror %s of volume '%s' is on %s and on %s: describe the servers without the wrong device"
                                                 .formatted(
                                                         mirror.id(),
                                                         mirror.volumeName(),

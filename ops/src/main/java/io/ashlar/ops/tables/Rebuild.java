@@ -206,9 +206,9 @@ public final class Rebuild {
             }
             String name = volume.name();
             if (owners.containsKey(name)) {
-                name = "%s.%d".formatted(name, id);
+                name = "%s.%s".formatted(name, id);
                 reasons.add(
-                        "volume %d, which is newer, has the same name: this one would be recovered as '%s'. After a rename, either may be the one in use"
+                        "volume %s, which is newer, has the same name: this one would be recovered as '%s'. After a rename, either may be the one in use"
                                 .formatted(owners.get(volume.name()), name));
             }
             boolean acceptable = volume.flaws().isEmpty();
@@ -243,9 +243,9 @@ public final class Rebuild {
                     throw new StorageException(
                             ErrorCode.INVALID,
                             inventory.volumes().containsKey(id)
-                                    ? "volume %d needs no decision: it will be recovered"
+                                    ? "volume %s needs no decision: it will be recovered"
                                             .formatted(id)
-                                    : "none of these devices has a volume %d".formatted(id));
+                                    : "none of these devices has a volume %s".formatted(id));
                 }
             }
         }

@@ -172,7 +172,7 @@ public final class Survey {
             if (words.format() != ServerWords.FORMAT) {
                 throw new StorageException(
                         ErrorCode.WRONG_VERSION,
-                        "%s has format %d, this version reads %d"
+                        "%s has format %s, this version reads %s"
                                 .formatted(file, words.format(), ServerWords.FORMAT));
             }
             if (!sealed.equals(seal(words))) {

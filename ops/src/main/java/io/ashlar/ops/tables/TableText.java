@@ -154,7 +154,7 @@ public final class TableText {
         if (head.path("version").asInt() != VERSION) {
             throw new StorageException(
                     ErrorCode.WRONG_VERSION,
-                    "%s has format version %s, but this program reads version %d: use the Ashlar version that wrote it"
+                    "%s has format version %s, but this program reads version %s: use the Ashlar version that wrote it"
                             .formatted(file, head.path("version"), VERSION));
         }
     }
@@ -172,7 +172,7 @@ public final class TableText {
             return TableRowCodec.decode(RowJson.into(Rows.TableRow.newBuilder(), json).build());
         } catch (IllegalArgumentException e) {
             throw corrupt(
-                    file, "has an invalid row in line %d: %s".formatted(rows + 1, e.getMessage()));
+                    file, "has an invalid row in line %s: %s".formatted(rows + 1, e.getMessage()));
         }
     }
 

@@ -139,7 +139,7 @@ public final class Tool {
         List<String> command = new ArrayList<>(List.of(program));
         command.addAll(Arrays.asList(arguments));
         try {
-            Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+            Process process = start(command);
             try (IfEnded _ = new IfEnded(ends ? process::destroy : () -> {})) {
                 process.getOutputStream().close();
                 String output = read(process.inputReader(StandardCharsets.UTF_8), onLine);
@@ -154,6 +154,14 @@ public final class Tool {
             Thread.currentThread().interrupt();
             throw new StorageException(ErrorCode.UNAVAILABLE, program + " was interrupted", e);
         }
+    }
+
+    /** Callers parse the output, so it must be UTF-8, untranslated, and have decimal points. */
+    private static Process start(List<String> command) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().put("LC_ALL", "C.UTF-8");
+        builder.environment().remove("LANGUAGE");
+        return builder.start();
     }
 
     private static String read(Reader from, Predicate<String> onLine) throws IOException {

@@ -29,7 +29,7 @@ final class Attempt {
         private static final long serialVersionUID = 1L;
 
         Stalled(Duration limit) {
-            super("no response for %d s".formatted(limit.toSeconds()));
+            super("no response for %s s".formatted(limit.toSeconds()));
         }
     }
 

@@ -158,7 +158,7 @@ final class Retries {
             givenUp = true;
             throw new StorageException(
                     failure.code(),
-                    "%s; gave up after attempt %d and %d s%s"
+                    "%s; gave up after attempt %s and %s s%s"
                             .formatted(
                                     failure.message(),
                                     attempts,
@@ -168,7 +168,7 @@ final class Retries {
         }
         // One failure is routine, for example on a connection that the server has closed.
         if (longWindow && attempts > 1 && isWarningDue()) {
-            warnings.accept("%s; retrying after attempt %d".formatted(failure.message(), attempts));
+            warnings.accept("%s; retrying after attempt %s".formatted(failure.message(), attempts));
         }
         return delay;
     }

@@ -73,7 +73,7 @@ final class S3Bodies {
             if (Long.parseLong(range.group(1)) != offset
                     || Long.parseLong(range.group(2)) != end - 1) {
                 throw wrongResponse(
-                        "the server sent %s for bytes %d-%d".formatted(sent, offset, end - 1));
+                        "the server sent %s for bytes %s-%s".formatted(sent, offset, end - 1));
             }
             return;
         }
@@ -94,13 +94,13 @@ final class S3Bodies {
         for (int at = 0; at < length; ) {
             int read = body.read(bytes, at, length - at);
             if (read < 0) {
-                throw new EOFException("the body ends after %d of %d bytes".formatted(at, length));
+                throw new EOFException("the body ends after %s of %s bytes".formatted(at, length));
             }
             at += read;
             attempt.transferred(read);
         }
         if (body.read() >= 0) {
-            throw wrongResponse("the server sent more than %d bytes".formatted(length));
+            throw wrongResponse("the server sent more than %s bytes".formatted(length));
         }
         return bytes;
     }

@@ -163,7 +163,7 @@ record S3Failures(String bucket, String endpoint, String region) {
         String code = code(e);
         String text = details(e).map(AwsErrorDetails::errorMessage).orElse("");
         String said =
-                "HTTP %d %s%s".formatted(status, code, text.isEmpty() ? "" : ": " + text).strip();
+                "HTTP %s %s%s".formatted(status, code, text.isEmpty() ? "" : ": " + text).strip();
         if (TRANSIENT_STATUS.contains(status)
                 || TRANSIENT_CODES.contains(code)
                 || isThrottling(e)

@@ -92,7 +92,7 @@ public final class ScrubFile {
 
     void write(Progress p) {
         String line =
-                "ashlar scrub 1: mirror %d page %d bytes %d bad %d started %d ended %d\n"
+                "ashlar scrub 1: mirror %s page %s bytes %s bad %s started %s ended %s\n"
                         .formatted(p.mirror, p.page, p.bytes, p.bad, p.started, p.ended);
         try {
             DurableFile.replace(file, line);

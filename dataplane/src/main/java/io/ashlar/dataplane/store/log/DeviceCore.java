@@ -443,7 +443,7 @@ final class DeviceCore {
             refuse(
                     reply,
                     ErrorCode.INVALID,
-                    "mirror %s has %d blocks and cannot shrink to %d"
+                    "mirror %s has %s blocks and cannot shrink to %s"
                             .formatted(present.row.id(), has.extentBlocks(), label.extentBlocks()));
             return;
         }

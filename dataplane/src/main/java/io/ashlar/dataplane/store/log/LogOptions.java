@@ -75,7 +75,7 @@ public record LogOptions(
                 || mapPages < 1
                 || readThreads < 1) {
             throw new IllegalArgumentException(
-                    "batch %d, dirty %d, checkpoint %d, ahead %d, pages %d, threads %d"
+                    "batch %s, dirty %s, checkpoint %s, ahead %s, pages %s, threads %s"
                             .formatted(
                                     batchBytes,
                                     dirtyBytes,

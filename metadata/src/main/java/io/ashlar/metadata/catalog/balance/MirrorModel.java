@@ -72,6 +72,6 @@ record MirrorModel(
 
     @Override
     public String toString() {
-        return "the mirror of extent %d of volume '%s' on %s".formatted(index, volume, device);
+        return "the mirror of extent %s of volume '%s' on %s".formatted(index, volume, device);
     }
 }

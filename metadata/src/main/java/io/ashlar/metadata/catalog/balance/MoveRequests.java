@@ -44,7 +44,7 @@ public final class MoveRequests {
         if (c.mirrors().isEmpty() || c.mirrors().size() > MAX_MIRRORS || c.targets().isEmpty()) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "a move needs 1 to %d mirrors, and a target device".formatted(MAX_MIRRORS));
+                    "a move needs 1 to %s mirrors, and a target device".formatted(MAX_MIRRORS));
         }
         ClusterModel model = new ClusterModel(tables, leader);
         List<DeviceModel> targets = c.targets().stream().map(id -> device(model, id)).toList();

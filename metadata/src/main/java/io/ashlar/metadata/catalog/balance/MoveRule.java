@@ -121,7 +121,7 @@ final class MoveRule {
                             "%s is in zone '%s', which already has a mirror of this extent"
                                     .formatted(closest, closest.zone);
                     case OVERCOMMITTED ->
-                            "%s would be overcommitted to more than %d times its capacity"
+                            "%s would be overcommitted to more than %s times its capacity"
                                     .formatted(closest, DeviceRow.OVERCOMMIT);
                     case SPACE ->
                             "it needs %s, and %s has only %s free, part of which is kept in reserve for clients and other work"

@@ -62,7 +62,7 @@ final class VolumeProblems {
         return new Problem(
                 Problem.WRITES_WAIT,
                 volume.name(),
-                "writes to volume '%s' wait: it has %d of the %d in-sync copies that it requires; bring back its other mirrors, or accept the risk with 'ashlar volume set %s --min-copies %d'"
+                "writes to volume '%s' wait: it has %s of the %s in-sync copies that it requires; bring back its other mirrors, or accept the risk with 'ashlar volume set %s --min-copies %s'"
                         .formatted(
                                 volume.name(),
                                 copies,
@@ -97,7 +97,7 @@ final class VolumeProblems {
         return new Problem(
                 Problem.DEGRADED,
                 name,
-                "%s has %d of %d mirrors%s"
+                "%s has %s of %s mirrors%s"
                         .formatted(
                                 subject(volume, name),
                                 condition.usable(),

@@ -57,7 +57,7 @@ final class ClonePlans {
         if (generation > MAX_GENERATIONS) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
-                    "snapshot '%s@%s' is at the end of a chain of %d clones: try again when they have copied their parents' data, or clone a newer snapshot"
+                    "snapshot '%s@%s' is at the end of a chain of %s clones: try again when they have copied their parents' data, or clone a newer snapshot"
                             .formatted(c.volume(), c.snapshot(), MAX_GENERATIONS));
         }
         Origin origin = new Origin(parent.id(), snapshot.id(), generation);
@@ -85,7 +85,7 @@ final class ClonePlans {
         if (volume.lease().epoch() != c.epoch()) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
-                    "the coordinator of volume '%s' has changed since epoch %d, so this request is outdated"
+                    "the coordinator of volume '%s' has changed since epoch %s, so this request is outdated"
                             .formatted(volume.name(), c.epoch()));
         }
         // The clone is detached only when all its mirrors are in sync. An out-of-sync mirror lacks

@@ -198,7 +198,7 @@ final class DelegationPlans {
         if (c.text().isBlank() || c.text().length() > MAX_TEXT || !Utf8.isOneLine(c.text())) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "an event's text must be one line of 1 to %d characters".formatted(MAX_TEXT));
+                    "an event's text must be one line of 1 to %s characters".formatted(MAX_TEXT));
         }
         return new Proposed(new Event.RequestRecorded(RequestResult.DONE));
     }

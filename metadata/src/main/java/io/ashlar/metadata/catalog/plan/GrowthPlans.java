@@ -67,7 +67,7 @@ final class GrowthPlans {
             if (more > 0 && !Placement.fits(device, usage.bytes() + more)) {
                 throw new Refusal(
                         ErrorCode.NO_SPACE,
-                        "volume '%s': device %s of server '%s' has no capacity for %s more (a device can be overcommitted to %d times its capacity): drain it, or add devices"
+                        "volume '%s': device %s of server '%s' has no capacity for %s more (a device can be overcommitted to %s times its capacity): drain it, or add devices"
                                 .formatted(
                                         volume.name(),
                                         device.path(),

@@ -45,7 +45,7 @@ final class HoldPlans {
         if (before.isEmpty() && tables.holds().rows().size() >= HoldRule.MAX_HOLDS) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
-                    "there are %d holds, which is the maximum: see 'ashlar hold list'"
+                    "there are %s holds, which is the maximum: see 'ashlar hold list'"
                             .formatted(HoldRule.MAX_HOLDS));
         }
         return new Proposed(

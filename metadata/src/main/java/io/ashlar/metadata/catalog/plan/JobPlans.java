@@ -64,7 +64,7 @@ final class JobPlans {
         if (before.isEmpty()) {
             if (all.size() >= MAX_JOBS) {
                 throw invalid(
-                        "a cluster has at most %d backup schedules: name several volumes in one"
+                        "a cluster has at most %s backup schedules: name several volumes in one"
                                 .formatted(MAX_JOBS));
             }
             return new Proposed(new Event.JobSet(next, job));
@@ -118,7 +118,7 @@ final class JobPlans {
         if (text.isBlank()
                 || text.length() > MAX_TEXT
                 || text.chars().anyMatch(Character::isISOControl)) {
-            throw invalid("%s must be one line of 1 to %d characters".formatted(what, MAX_TEXT));
+            throw invalid("%s must be one line of 1 to %s characters".formatted(what, MAX_TEXT));
         }
     }
 
@@ -214,7 +214,7 @@ final class JobPlans {
         }
         if (tables.runners().rows().size() >= MAX_RUNNERS) {
             throw new Refusal(
-                    ErrorCode.CONFLICT, "a cluster has at most %d runners".formatted(MAX_RUNNERS));
+                    ErrorCode.CONFLICT, "a cluster has at most %s runners".formatted(MAX_RUNNERS));
         }
         return new Proposed(new Event.RunnerRegistered(c.runner(), c.name()));
     }
@@ -234,7 +234,7 @@ final class JobPlans {
         if (JobRule.running(tables, job, epoch).isEmpty()) {
             throw new Refusal(
                     ErrorCode.FENCED,
-                    "run %d of backup schedule %d has ended".formatted(epoch, job));
+                    "run %s of backup schedule %s has ended".formatted(epoch, job));
         }
     }
 

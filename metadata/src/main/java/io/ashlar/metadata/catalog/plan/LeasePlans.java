@@ -115,7 +115,7 @@ final class LeasePlans {
     private static void checkMinCopies(
             VolumeRow volume, ServerId server, Optional<ServerReport> report) {
         String rule =
-                "volume '%s' requires %d copies of each write"
+                "volume '%s' requires %s copies of each write"
                         .formatted(volume.name(), volume.policy().minCopies());
         if (report.isEmpty()) {
             throw new Refusal(
@@ -142,7 +142,7 @@ final class LeasePlans {
         }
         throw new Refusal(
                 ErrorCode.CONFLICT,
-                "volume '%s' is not held by this process of server '%s' in epoch %d: its epoch is %d"
+                "volume '%s' is not held by this process of server '%s' in epoch %s: its epoch is %s"
                         .formatted(volume.name(), c.holder().server(), c.epoch(), lease.epoch()));
     }
 

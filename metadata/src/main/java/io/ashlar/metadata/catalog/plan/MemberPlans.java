@@ -27,7 +27,7 @@ final class MemberPlans {
         if (c.changes().isEmpty() || c.changes().size() > MAX_CHANGES) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "a batch has 1 to %d changes, not %d"
+                    "a batch has 1 to %s changes, not %s"
                             .formatted(MAX_CHANGES, c.changes().size()));
         }
         List<MemberEvent> events = c.changes().stream().map(MemberPlans::event).toList();
@@ -53,7 +53,7 @@ final class MemberPlans {
                 || new HashSet<>(a.keep()).size() < a.keep().size()) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "extent %s cannot be activated with the set %s from seq %d"
+                    "extent %s cannot be activated with the set %s from seq %s"
                             .formatted(a.extent(), a.keep(), a.firstSeq()));
         }
         return new MemberEvent.Activated(

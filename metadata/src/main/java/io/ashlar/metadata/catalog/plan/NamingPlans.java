@@ -95,7 +95,7 @@ final class NamingPlans {
         if (RenameRule.formerNames(volume, to).size() > RenameRule.MAX_FORMER_NAMES) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
-                    "volume '%s' has %d former names, which is the maximum: detach its clients, then add --force to free them"
+                    "volume '%s' has %s former names, which is the maximum: detach its clients, then add --force to free them"
                             .formatted(volume.name(), RenameRule.MAX_FORMER_NAMES));
         }
     }

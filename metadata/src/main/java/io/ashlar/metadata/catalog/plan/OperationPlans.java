@@ -46,7 +46,7 @@ final class OperationPlans {
         if (OperationRule.isBusy(tables, token.id(), now)) {
             throw new Refusal(
                     ErrorCode.IN_USE,
-                    "token '%s' has %d running jobs, which is the maximum: try again when one has ended"
+                    "token '%s' has %s running jobs, which is the maximum: try again when one has ended"
                             .formatted(token.name(), OperationRule.MAX_RUNNING));
         }
         OperationRow row =
@@ -95,7 +95,7 @@ final class OperationPlans {
                 || Utf8.length(c.result()) > OperationRow.MAX_RESULT_BYTES) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "an operation's progress must be from 0 to 1, and its result at most %d bytes"
+                    "an operation's progress must be from 0 to 1, and its result at most %s bytes"
                             .formatted(OperationRow.MAX_RESULT_BYTES));
         }
         Optional<StoredOperation> running =
@@ -125,7 +125,7 @@ final class OperationPlans {
     static Refusal fenced(OperationAttempt attempt) {
         return new Refusal(
                 ErrorCode.FENCED,
-                "attempt %d of job %s is not running"
+                "attempt %s of job %s is not running"
                         .formatted(attempt.attempt(), attempt.operation()));
     }
 }

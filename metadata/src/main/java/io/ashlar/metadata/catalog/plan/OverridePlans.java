@@ -124,7 +124,7 @@ final class OverridePlans {
                 || text.chars().anyMatch(Character::isISOControl)) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "the %s must be 1 to %d characters on one line".formatted(what, most));
+                    "the %s must be 1 to %s characters on one line".formatted(what, most));
         }
     }
 

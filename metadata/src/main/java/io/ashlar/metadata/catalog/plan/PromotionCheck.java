@@ -66,7 +66,7 @@ record PromotionCheck(TablesView tables, LeaderView leader, VolumeRow volume, Ex
     private Refusal notReported(MirrorId mirror) {
         return new Refusal(
                 ErrorCode.UNAVAILABLE,
-                "server '%s' has not yet reported what mirror %s contains: try again in a moment. It reports the first %d mirrors of its unavailable extents"
+                "server '%s' has not yet reported what mirror %s contains: try again in a moment. It reports the first %s mirrors of its unavailable extents"
                         .formatted(server(mirror), mirror, MirrorCheck.MAX_CANDIDATES));
     }
 

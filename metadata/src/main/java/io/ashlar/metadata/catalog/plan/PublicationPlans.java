@@ -158,7 +158,7 @@ final class PublicationPlans {
         if (others.size() >= Publications.MOST) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "%s is published to %d nodes, which is the maximum"
+                    "%s is published to %s nodes, which is the maximum"
                             .formatted(target.label(), Publications.MOST));
         }
     }

@@ -81,7 +81,7 @@ final class RewritePlans {
         if (tables.rewrites().rows().size() >= MAX_REWRITES) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
-                    "%d rewrites have not ended, which is the maximum: see 'ashlar rewrite list'"
+                    "%s rewrites have not ended, which is the maximum: see 'ashlar rewrite list'"
                             .formatted(MAX_REWRITES));
         }
         SnapshotPlans.checkServers(tables, leader.reports(), Feature.PUBLICATIONS, "publications");
@@ -117,7 +117,7 @@ final class RewritePlans {
                 .anyMatch(text -> text.length() > MAX_TEXT)) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "the names and paths of a rewrite have at most %d characters"
+                    "the names and paths of a rewrite have at most %s characters"
                             .formatted(MAX_TEXT));
         }
         if (source.kind() == RewriteSource.Kind.REVERT) {

@@ -107,7 +107,7 @@ final class RollbackPlans {
         if (items.size() > max) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "a report has at most %d entries, not %d".formatted(max, items.size()));
+                    "a report has at most %s entries, not %s".formatted(max, items.size()));
         }
     }
 }

@@ -21,6 +21,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Validates the commands for snapshot schedules, and turns them into log events. */
@@ -28,7 +29,7 @@ final class SchedulePlans {
 
     /** The timestamp in snapshot names. It sorts chronologically, and is marked as UTC. */
     private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH-mm-ss'Z'");
+            DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH-mm-ss'Z'", Locale.ROOT);
 
     private static final long DAY = Duration.ofDays(1).toSeconds();
     private static final long MAX_PERIOD_SECONDS = 366 * DAY;
@@ -46,7 +47,7 @@ final class SchedulePlans {
         if (names.isEmpty() || names.size() > SnapshotPlans.MAX_PER_GROUP) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "name 1 to %d volumes, not %d"
+                    "name 1 to %s volumes, not %s"
                             .formatted(SnapshotPlans.MAX_PER_GROUP, names.size()));
         }
         List<VolumeId> volumes =
@@ -132,7 +133,7 @@ final class SchedulePlans {
             if (others + c.keep() >= SnapshotPlans.MAX_PER_VOLUME) {
                 throw new Refusal(
                         ErrorCode.INVALID,
-                        "volume '%s' can keep %d snapshots of this schedule at most"
+                        "volume '%s' can keep %s snapshots of this schedule at most"
                                 .formatted(
                                         Views.name(tables, volume),
                                         SnapshotPlans.MAX_PER_VOLUME - 1 - others));

@@ -85,7 +85,7 @@ final class ServerPlans {
         if (c.devices().size() > MAX_DEVICES || c.zone().length() > MAX_ZONE) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "server '%s' may have at most %d devices and a zone of at most %d characters"
+                    "server '%s' may have at most %s devices and a zone of at most %s characters"
                             .formatted(c.server(), MAX_DEVICES, MAX_ZONE));
         }
         Set<DeviceId> seen = new HashSet<>();
@@ -157,7 +157,7 @@ final class ServerPlans {
         if (NvmeSlots.of(tables, row).isEmpty()) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "%d servers listen for NVMe, which is the maximum: start server '%s' without --nvme"
+                    "%s servers listen for NVMe, which is the maximum: start server '%s' without --nvme"
                             .formatted(NvmePort.SLOTS, row.id()));
         }
         return new Proposed(new Event.NvmeAdvertised(c.process(), c.address()));

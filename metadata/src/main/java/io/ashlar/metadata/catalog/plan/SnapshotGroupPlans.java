@@ -49,7 +49,7 @@ final class SnapshotGroupPlans {
         if (!SnapshotGroups.canAdvance(tables, row, c.epoch(), c.stage())) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
-                    "snapshot %s is %s in epoch %d, and cannot be %s in epoch %d"
+                    "snapshot %s is %s in epoch %s, and cannot be %s in epoch %s"
                             .formatted(
                                     c.snapshot(),
                                     group.stage(),

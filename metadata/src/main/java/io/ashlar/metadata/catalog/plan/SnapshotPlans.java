@@ -70,7 +70,7 @@ public final class SnapshotPlans {
         if (snapshots.isEmpty() || snapshots.size() > most) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "name 1 to %d snapshots at once, not %d".formatted(most, snapshots.size()));
+                    "name 1 to %s snapshots at once, not %s".formatted(most, snapshots.size()));
         }
         long next = tables.cluster().next().nextVolume();
         List<SnapshotRow> rows = new ArrayList<>();
@@ -153,13 +153,13 @@ public final class SnapshotPlans {
         if (all >= MAX_PER_VOLUME && others.isEmpty()) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "clones still copy from %d deleted snapshots of volume '%s', which is the maximum: try again later"
+                    "clones still copy from %s deleted snapshots of volume '%s', which is the maximum: try again later"
                             .formatted(all, volume.name()));
         }
         if (all >= MAX_PER_VOLUME) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "volume '%s' has %d snapshots, which is the maximum: delete one first, for example '%s@%s', the oldest"
+                    "volume '%s' has %s snapshots, which is the maximum: delete one first, for example '%s@%s', the oldest"
                             .formatted(
                                     volume.name(),
                                     others.size(),
@@ -217,7 +217,7 @@ public final class SnapshotPlans {
         if (!SnapshotGroups.mayRecordPoint(row, c.epoch()) || volume.lease().epoch() != c.epoch()) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
-                    "snapshot '%s@%s' cannot be taken in epoch %d: the lease or the snapshot has changed"
+                    "snapshot '%s@%s' cannot be taken in epoch %s: the lease or the snapshot has changed"
                             .formatted(volume.name(), row.name(), c.epoch()));
         }
         if (!covers(volume, row, c.cuts())) {
@@ -250,7 +250,7 @@ public final class SnapshotPlans {
         if (volume.grownIn() == c.epoch() || c.cuts().size() != volume.extents().size()) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
-                    "volume '%s' has grown since snapshot '%s' was planned, and epoch %d may not have the new size"
+                    "volume '%s' has grown since snapshot '%s' was planned, and epoch %s may not have the new size"
                             .formatted(volume.name(), row.name(), c.epoch()));
         }
         Event taken =

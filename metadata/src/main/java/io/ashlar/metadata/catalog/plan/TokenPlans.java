@@ -47,7 +47,7 @@ final class TokenPlans {
         }
         if (all.size() >= TokenRow.MAX_TOKENS) {
             throw invalid(
-                    "a cluster has at most %d tokens, including expired ones: revoke one first"
+                    "a cluster has at most %s tokens, including expired ones: revoke one first"
                             .formatted(TokenRow.MAX_TOKENS));
         }
         TokenRow token =
@@ -88,7 +88,7 @@ final class TokenPlans {
         }
         if (c.lifetime().compareTo(MAX_LIFETIME) > 0 || !c.lifetime().isPositive()) {
             throw invalid(
-                    "a token must expire in the future, within %d days"
+                    "a token must expire in the future, within %s days"
                             .formatted(MAX_LIFETIME.toDays()));
         }
     }

@@ -81,7 +81,7 @@ final class VolumePlans {
         if (!VolumeRow.isBlockSize(c.blockBytes())) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "block size %d of volume '%s' must be 512 or 4096"
+                    "block size %s of volume '%s' must be 512 or 4096"
                             .formatted(c.blockBytes(), c.name()));
         }
         int extents = extents(c.name(), c.sizeBytes(), extentBytes, c.blockBytes());
@@ -151,14 +151,14 @@ final class VolumePlans {
         if (size < blockBytes || size % blockBytes != 0) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "size %d of volume '%s' must be a multiple of %d bytes, at least %d"
+                    "size %s of volume '%s' must be a multiple of %s bytes, at least %s"
                             .formatted(size, volume, blockBytes, blockBytes));
         }
         long count = (size - 1) / extentBytes + 1;
         if (count > MAX_EXTENTS) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "size %s of volume '%s' needs %d extents of %s, but the maximum is %d: ask for at most %s, or for larger extents"
+                    "size %s of volume '%s' needs %s extents of %s, but the maximum is %s: ask for at most %s, or for larger extents"
                             .formatted(
                                     new ByteSize(size),
                                     volume,
@@ -250,7 +250,7 @@ final class VolumePlans {
         if (snapshots > 0 && !c.snapshots()) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
-                    "volume '%s' has %d snapshot%s, which would be deleted with it: delete %s first, or add --snapshots or --keep-snapshots"
+                    "volume '%s' has %s snapshot%s, which would be deleted with it: delete %s first, or add --snapshots or --keep-snapshots"
                             .formatted(
                                     c.name(),
                                     snapshots,

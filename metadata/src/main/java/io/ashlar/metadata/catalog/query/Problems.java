@@ -196,7 +196,7 @@ public final class Problems {
                 new Problem(
                         Problem.UNREACHABLE,
                         server.id().name(),
-                        "server '%s' is alive, but %s cannot reach it at %s, for %d s now (%s)%s: check its --peer address, its firewall and its certificate"
+                        "server '%s' is alive, but %s cannot reach it at %s, for %s s now (%s)%s: check its --peer address, its firewall and its certificate"
                                 .formatted(
                                         server.id(),
                                         Placement.names(by.keySet()),
@@ -258,7 +258,7 @@ public final class Problems {
             boolean few = usable.size() < wanted;
             String why =
                     few
-                            ? "volume '%s' needs %d servers, and without this one %d can hold mirrors (%s)"
+                            ? "volume '%s' needs %s servers, and without this one %s can hold mirrors (%s)"
                                     .formatted(
                                             VolumeNames.of(tables, volume),
                                             wanted,

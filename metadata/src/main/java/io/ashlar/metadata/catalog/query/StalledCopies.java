@@ -59,7 +59,7 @@ final class StalledCopies {
             return Optional.empty();
         }
         return Optional.of(
-                "the copy of volume '%s' to device %s of server '%s' has not advanced for %d minutes, and is still retried: check that disk and the server's log, or rebuild its mirrors elsewhere with 'ashlar server drain %s'"
+                "the copy of volume '%s' to device %s of server '%s' has not advanced for %s minutes, and is still retried: check that disk and the server's log, or rebuild its mirrors elsewhere with 'ashlar server drain %s'"
                         .formatted(
                                 volume,
                                 tables.devices().get(at.device()).orElseThrow().path(),
@@ -77,7 +77,7 @@ final class StalledCopies {
                         .distinct()
                         .sorted()
                         .toList();
-        return "the flatten of volume '%s' has not advanced for %d minutes, and is still retried: it needs a reachable parent and all its own mirrors in sync, so %s"
+        return "the flatten of volume '%s' has not advanced for %s minutes, and is still retried: it needs a reachable parent and all its own mirrors in sync, so %s"
                 .formatted(
                         name,
                         StalledCopy.LIMIT.toMinutes(),

@@ -75,7 +75,7 @@ public final class UsageLists {
         if (q.volumes().size() > Query.ShowVolumeUsage.MAX_VOLUMES) {
             return new Answer.Rejected(
                     ErrorCode.INVALID,
-                    "name at most %d volumes at once".formatted(Query.ShowVolumeUsage.MAX_VOLUMES));
+                    "name at most %s volumes at once".formatted(Query.ShowVolumeUsage.MAX_VOLUMES));
         }
         SpaceAccounts accounts = SpaceAccounts.of(tables, leader.reports());
         return new Answer.VolumeUsages(
@@ -90,7 +90,7 @@ public final class UsageLists {
         if (q.limit() < 0 || q.limit() > Query.ShowUsage.MAX_VOLUMES) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "a page has 0 to %d volumes, not %d"
+                    "a page has 0 to %s volumes, not %s"
                             .formatted(Query.ShowUsage.MAX_VOLUMES, q.limit()));
         }
         Rank after = Rank.parse(q.after());

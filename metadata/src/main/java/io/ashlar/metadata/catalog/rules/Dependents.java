@@ -88,7 +88,7 @@ public record Dependents(List<VolumeRow> clones, List<SnapshotRow> snapshots) {
                         .map(command -> "'" + command + "'")
                         .collect(Collectors.joining(", "))
                 + (commands.size() > MAX_COMMANDS
-                        ? " and %d more such commands".formatted(commands.size() - MAX_COMMANDS)
+                        ? " and %s more such commands".formatted(commands.size() - MAX_COMMANDS)
                         : "");
     }
 }

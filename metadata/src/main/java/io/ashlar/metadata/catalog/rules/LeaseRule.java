@@ -55,7 +55,7 @@ public final class LeaseRule {
     public static String describeHolder(TablesView tables, VolumeRow volume) {
         Holder holder = volume.lease().holder().orElseThrow();
         ServerRow server = tables.servers().get(holder.server()).orElseThrow();
-        return "volume '%s' is held by server '%s' (NBD at %s) in epoch %d"
+        return "volume '%s' is held by server '%s' (NBD at %s) in epoch %s"
                 .formatted(volume.name(), server.id(), server.nbdAddress(), volume.lease().epoch());
     }
 }

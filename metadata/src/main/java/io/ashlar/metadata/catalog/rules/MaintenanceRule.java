@@ -162,7 +162,7 @@ public final class MaintenanceRule {
         }
         String more =
                 risks.size() > MAX_NAMED
-                        ? "; and %d more volumes".formatted(risks.size() - MAX_NAMED)
+                        ? "; and %s more volumes".formatted(risks.size() - MAX_NAMED)
                         : "";
         String remedy =
                 onlyPolicy
@@ -223,7 +223,7 @@ public final class MaintenanceRule {
                 causes.add("its mirror on " + at + " lost power or hangs");
             }
         }
-        return "volume '%s' would keep %d of %d copies and needs %d%s%s"
+        return "volume '%s' would keep %s of %s copies and needs %s%s%s"
                 .formatted(
                         VolumeNames.of(tables, volume),
                         copies,

@@ -172,7 +172,7 @@ public final class Placement {
             tables.servers().scan((id, _) -> unusable.add(id));
             unusable.removeAll(usable);
             return Optional.of(
-                    "volume '%s' needs %d servers for its mirrors, but %d can take one now (%s)%s: start more servers, or ask for fewer mirrors"
+                    "volume '%s' needs %s servers for its mirrors, but %s can take one now (%s)%s: start more servers, or ask for fewer mirrors"
                             .formatted(
                                     volume,
                                     policy.mirrors(),
@@ -187,7 +187,7 @@ public final class Placement {
                 eligible(policy).map(Candidate::zone).collect(toCollection(TreeSet::new));
         if (policy.strictZones() && zones.size() < policy.mirrors()) {
             return Optional.of(
-                    "volume '%s' has strict zones and needs %d zones for its mirrors, but %d can take one on a device%s now (%s): add servers in other zones, ask for fewer mirrors, or do without strict zones"
+                    "volume '%s' has strict zones and needs %s zones for its mirrors, but %s can take one on a device%s now (%s): add servers in other zones, ask for fewer mirrors, or do without strict zones"
                             .formatted(
                                     volume, policy.mirrors(), zones.size(), ofClass, names(zones)));
         }
@@ -359,7 +359,7 @@ public final class Placement {
     public static Refusal noSpace(String volume, VolumePolicy policy, long bytes) {
         return new Refusal(
                 ErrorCode.NO_SPACE,
-                "volume '%s': fewer than %d %s have a device%s with room for %s more (a device can be overcommitted to %d times its capacity): add devices, or delete volumes"
+                "volume '%s': fewer than %s %s have a device%s with room for %s more (a device can be overcommitted to %s times its capacity): add devices, or delete volumes"
                         .formatted(
                                 volume,
                                 policy.mirrors(),

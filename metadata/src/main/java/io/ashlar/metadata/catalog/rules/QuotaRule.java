@@ -72,7 +72,7 @@ public final class QuotaRule {
         Quota used = usage(tables, token);
         if (more.volumes() > 0 && limit.volumes() > 0 && used.volumes() >= limit.volumes()) {
             return Optional.of(
-                    "token '%s' has a quota of %d volumes, and %d exist"
+                    "token '%s' has a quota of %s volumes, and %s exist"
                             .formatted(token.name(), limit.volumes(), used.volumes()));
         }
         if (limit.bytes() > 0 && more.bytes() > limit.bytes() - used.bytes()) {

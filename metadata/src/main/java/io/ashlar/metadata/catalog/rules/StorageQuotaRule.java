@@ -403,7 +403,7 @@ public final class StorageQuotaRule {
         if (exceeds(after.snapshots() - expiring[0], limit.snapshots())) {
             return overQuota(
                     limit.snapshots() + " snapshots",
-                    "%d exist, and this request adds %d"
+                    "%s exist, and this request adds %s"
                             .formatted(used.snapshots(), more.snapshots()));
         }
         if (exceeds(after.storedBytes(), limit.storedBytes())) {

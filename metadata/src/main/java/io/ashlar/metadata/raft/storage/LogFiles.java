@@ -98,7 +98,7 @@ public final class LogFiles {
     private static StorageException damaged(LogFile file) {
         return new StorageException(
                 ErrorCode.CORRUPT,
-                "entry %d of the log is damaged or missing, at byte %d of %s, and may have been acknowledged: if a majority of the peers is healthy, start this one with an empty directory; if it is the last peer, 'ashlar metadata override' discards that entry and all after it"
+                "entry %s of the log is damaged or missing, at byte %s of %s, and may have been acknowledged: if a majority of the peers is healthy, start this one with an empty directory; if it is the last peer, 'ashlar metadata override' discards that entry and all after it"
                         .formatted(next(file), file.end(), file.name().path()));
     }
 

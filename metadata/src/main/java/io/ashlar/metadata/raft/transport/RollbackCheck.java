@@ -171,7 +171,7 @@ public final class RollbackCheck {
 
     private RaftClientReply refusal(RaftClientRequest request, LogMark mark, long term) {
         String reason =
-                "the metadata group was rolled back (restored from a snapshot or copy?): it lacks entry %d of term %d, which a server has seen. Servers that have seen the entry ignore these tables and delete no data. Start the peers on their newest directories; if those are lost, make new tables with 'ashlar metadata rebuild' and 'ashlar metadata import'"
+                "the metadata group was rolled back (restored from a snapshot or copy?): it lacks entry %s of term %s, which a server has seen. Servers that have seen the entry ignore these tables and delete no data. Start the peers on their newest directories; if those are lost, make new tables with 'ashlar metadata rebuild' and 'ashlar metadata import'"
                         .formatted(mark.index(), mark.term());
         if (warnedInTerm != term) {
             warnedInTerm = term;
