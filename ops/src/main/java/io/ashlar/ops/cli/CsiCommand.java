@@ -66,7 +66,7 @@ final class CsiCommand implements Runnable {
             paramLabel = "ZONE",
             description =
                     "This node's zone, with --topology (default: the zone of the server"
-                            + " with the same name as --node).")
+                            + " with the name of --node, and '-' for each '.').")
     private Optional<String> zone = Optional.empty();
 
     @Option(

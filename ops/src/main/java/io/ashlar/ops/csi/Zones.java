@@ -31,7 +31,10 @@ record Zones(Cluster cluster, boolean enabled) {
 
     private static final Pattern LABEL = Pattern.compile("\\p{Alnum}([\\w.-]{0,61}\\p{Alnum})?");
 
-    /** A node's topology: the given zone, or else the zone of the server with the same name. */
+    /**
+     * A node's topology: the given zone, or else the zone of the server with the same name. A
+     * server's name cannot contain dots, so it has '-' in their place.
+     */
     Optional<Topology> ofNode(String name, Optional<String> given) {
         return enabled
                 ? Optional.of(topology(given.orElseGet(() -> ofServer(name))))
@@ -40,7 +43,7 @@ record Zones(Cluster cluster, boolean enabled) {
 
     private String ofServer(String name) {
         return servers()
-                .filter(row -> row.id().name().equalsIgnoreCase(name))
+                .filter(row -> row.id().name().equalsIgnoreCase(name.replace('.', '-')))
                 .map(ServerRow::zone)
                 .findFirst()
                 .orElse(NONE);
