@@ -276,7 +276,6 @@ final class Volumes {
         Range range =
                 wanted.range().orElseThrow(() -> Requests.invalid("'capacity_range' is missing"));
         wanted.capability().ifPresent(use -> Requests.required(Optional.of(use)));
-        boolean block = wanted.capability().map(use -> use.block().isPresent()).orElse(false);
         return locks.run(
                 name,
                 () -> {
@@ -289,7 +288,8 @@ final class Volumes {
                                         .formatted(name, new ByteSize(has)));
                     }
                     cluster.grow(name, size); // even if unchanged: nodes may not know the size yet
-                    return new Expanded(size, !block);
+                    // Also for raw block volumes: a loop device does not follow its file or disk.
+                    return new Expanded(size, true);
                 });
     }
 
