@@ -116,8 +116,7 @@ final class Volumes {
         return cluster.ask(new Query.ShowVolume(name), Answer.Volume.class).view();
     }
 
-    private static VolumeView compatible(
-            VolumeView existing, CreateVolume wanted, VolumePolicy policy) {
+    private VolumeView compatible(VolumeView existing, CreateVolume wanted, VolumePolicy policy) {
         long size = existing.volume().sizeBytes();
         VolumePolicy kept = existing.volume().policy();
         if (!Sizes.fit(wanted.range().orElse(ANY), size)
@@ -131,6 +130,16 @@ final class Volumes {
                                     new ByteSize(size),
                                     kept.mirrors(),
                                     kept.key().isPresent() ? ", encrypted" : ""));
+        }
+        Optional<String> source = ContentSource.of(cluster, existing.volume());
+        if (!source.equals(wanted.source().map(ContentSource::id))) {
+            throw new CallFailure(
+                    Status.ALREADY_EXISTS,
+                    "volume '%s' exists with %s"
+                            .formatted(
+                                    existing.volume().name(),
+                                    source.map(id -> "the content source '" + id + "'")
+                                            .orElse("no content source")));
         }
         return existing;
     }
@@ -149,11 +158,7 @@ final class Volumes {
             return copy(
                     name, Names.snapshot(source.snapshot().get().id()), range, policy, encrypted);
         }
-        String volume =
-                source.volume()
-                        .map(Volume.OfVolume::id)
-                        .orElseThrow(() -> Requests.invalid("'volume_content_source' is empty"));
-        SnapshotName temporary = new SnapshotName(volume, Names.ofSource(name));
+        SnapshotName temporary = new SnapshotName(ContentSource.id(source), Names.ofSource(name));
         try {
             cluster.take(temporary);
         } catch (StorageException e) {
@@ -215,7 +220,17 @@ final class Volumes {
             throw Requests.invalid(
                     "'%s' is not encrypted, so its clone cannot be encrypted".formatted(from));
         }
-        return creation.createClone(from, name, size, policy);
+        Map<String, String> labels = Map.of(ContentSource.LABEL, ContentSource.id(name, from));
+        try {
+            return new VolumeCreation(new ClusterRequests(cluster), labels)
+                    .createClone(from, name, size, policy);
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.WRONG_VERSION) {
+                throw e;
+            }
+            // A peer may be too old for labels. The clone's parent then identifies its source.
+            return creation.createClone(from, name, size, policy);
+        }
     }
 
     // ---- deleting, changing and capacity ----
