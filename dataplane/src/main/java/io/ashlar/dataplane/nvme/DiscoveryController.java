@@ -7,14 +7,20 @@ import io.ashlar.dataplane.nvme.protocol.Connect;
 import io.ashlar.dataplane.nvme.protocol.DiscoveryLog;
 import io.ashlar.dataplane.nvme.protocol.Identify;
 import io.netty.channel.EventLoop;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
  * Lists the paths to the subsystems that are published to one host. While the host stays connected,
- * the controller polls for changes and announces them. Runs on its connection's loop.
+ * the controller polls for changes and announces them. That a listed server stops or returns is a
+ * change, because the host may have given up the path. Runs on its connection's loop.
  */
 final class DiscoveryController implements AdminCommands.Subsystem {
 
@@ -24,17 +30,29 @@ final class DiscoveryController implements AdminCommands.Subsystem {
     /** The keep-alive timeout of a host that sets none, as the specification recommends. */
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
+    /**
+     * After how many polls the return of a server is announced again. A host tries to connect once
+     * for each event, and a server that has just started may have to refuse it.
+     */
+    private static final int POLLS_UNTIL_REPEAT = 5;
+
     private final HostConnection connection;
     private final String hostNqn;
+    private final InetAddress hostAddress;
+    private final InetAddress ownAddress;
     private final TargetContext context;
     private final AdminCommands commands;
     private final AdminQueue queue;
-    private final DiscoveryLog log = new DiscoveryLog();
     private final Timeout poll = new Timeout();
+    private List<SubsystemDirectory.Port> ports = List.of();
+    private long generation;
+    private int pollsUntilRepeat;
 
     DiscoveryController(HostConnection connection, Connect connect, TargetContext context) {
         this.connection = connection;
         this.hostNqn = connect.hostNqn();
+        this.hostAddress = ((InetSocketAddress) connection.address()).getAddress();
+        this.ownAddress = ((InetSocketAddress) connection.channel().localAddress()).getAddress();
         this.context = context;
         Duration keepAlive = connect.keepAlive().isZero() ? IDLE_TIMEOUT : connect.keepAlive();
         this.commands = new AdminCommands(this, connection::complete, keepAlive);
@@ -42,9 +60,9 @@ final class DiscoveryController implements AdminCommands.Subsystem {
     }
 
     /** Takes over the connection. */
-    void start(List<SubsystemDirectory.Port> ports) {
+    void start(List<SubsystemDirectory.Port> found) {
         context.discoveries().enter(connection.channel());
-        update(ports);
+        update(found);
         pollLater();
         queue.start();
     }
@@ -56,6 +74,9 @@ final class DiscoveryController implements AdminCommands.Subsystem {
     }
 
     private void poll() {
+        if (pollsUntilRepeat > 0 && --pollsUntilRepeat == 0) {
+            commands.events().raise(AsyncEvents.Event.DISCOVERY_CHANGED);
+        }
         if (commands.events().isEnabled(AsyncEvents.Event.DISCOVERY_CHANGED)) {
             refresh(this::pollLater);
         } else {
@@ -71,17 +92,40 @@ final class DiscoveryController implements AdminCommands.Subsystem {
     /** Reads the log again. If the metadata group does not answer, the log stays as it is. */
     private void refresh(Runnable then) {
         Consumer<List<SubsystemDirectory.Port>> found =
-                ports -> {
-                    update(ports);
+                current -> {
+                    update(current);
                     then.run();
                 };
         context.directory().discover(hostNqn, LoopReplies.on(loop(), found, (_, _) -> then.run()));
     }
 
-    private void update(List<SubsystemDirectory.Port> ports) {
-        if (log.update(ports.stream().map(DiscoveryController::entry).toList())) {
+    private void update(List<SubsystemDirectory.Port> found) {
+        List<SubsystemDirectory.Port> next =
+                found.stream()
+                        .flatMap(port -> port.seenFrom(hostAddress, ownAddress).stream())
+                        .toList();
+        generation = context.generations().of(hostNqn, found);
+        if (!next.equals(ports)) {
+            if (anyReturned(next)) {
+                pollsUntilRepeat = POLLS_UNTIL_REPEAT;
+            }
+            ports = next;
             commands.events().raise(AsyncEvents.Event.DISCOVERY_CHANGED);
         }
+    }
+
+    private boolean anyReturned(List<SubsystemDirectory.Port> next) {
+        Map<Integer, OptionalLong> before = new HashMap<>();
+        ports.forEach(port -> before.put(port.slot(), port.process()));
+        return next.stream()
+                .filter(port -> port.process().isPresent())
+                .anyMatch(port ->
+                        !before.getOrDefault(port.slot(), port.process()).equals(port.process()));
+    }
+
+    private byte[] page() {
+        return DiscoveryLog.page(
+                generation, ports.stream().map(DiscoveryController::entry).toList());
     }
 
     private static DiscoveryLog.Entry entry(SubsystemDirectory.Port port) {
@@ -112,12 +156,12 @@ final class DiscoveryController implements AdminCommands.Subsystem {
         if (request.page() != DiscoveryLog.PAGE) {
             reply.accept(Optional.empty());
         } else if (!request.fromStart()) {
-            reply.accept(Optional.of(log.page()));
+            reply.accept(Optional.of(page()));
         } else {
             // A host that reads just after a publication must find it.
             queue.pause();
             refresh(() -> {
-                reply.accept(Optional.of(log.page()));
+                reply.accept(Optional.of(page()));
                 queue.resume();
             });
         }

@@ -3,8 +3,11 @@ package io.ashlar.dataplane.nvme;
 import io.ashlar.common.id.PublicationNqn;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Reply;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The volumes and snapshots that are published to NVMe hosts. Thread-safe; replies arrive on any
@@ -17,8 +20,33 @@ public interface SubsystemDirectory {
      *
      * @param address a resolved address, because hosts accept no names
      * @param slot the server's slot, 0 to 510
+     * @param thisMachine whether the server is known to run on the machine that lists it
+     * @param process identifies the server's process; empty while the server is down
      */
-    record Port(PublicationNqn subsystem, InetSocketAddress address, int slot) {}
+    record Port(
+            PublicationNqn subsystem,
+            InetSocketAddress address,
+            int slot,
+            boolean thisMachine,
+            OptionalLong process) {
+
+        /**
+         * Returns the port as a host on a connection can use it. A loopback address would send a
+         * remote host to itself, so it is replaced with the address that the host has reached, or
+         * the port is omitted.
+         */
+        Optional<Port> seenFrom(InetAddress host, InetAddress reached) {
+            InetAddress listed = address.getAddress();
+            if (host.isLoopbackAddress()
+                    || !(listed.isLoopbackAddress() || listed.isAnyLocalAddress())) {
+                return Optional.of(this);
+            }
+            InetSocketAddress instead = new InetSocketAddress(reached, address.getPort());
+            return thisMachine && !reached.isLoopbackAddress()
+                    ? Optional.of(new Port(subsystem, instead, slot, thisMachine, process))
+                    : Optional.empty();
+        }
+    }
 
     /**
      * An attached volume or snapshot.

@@ -6,6 +6,7 @@ import io.ashlar.dataplane.front.ClientResources;
 import io.ashlar.dataplane.front.ConnectionMetrics;
 import io.ashlar.dataplane.front.HandshakeGate;
 import io.ashlar.dataplane.nvme.auth.HostSecrets;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The state that all connections of an NVMe server share. Thread-safe.
@@ -22,6 +23,7 @@ record TargetContext(
         ConnectionMetrics connections,
         HandshakeGate gate,
         HandshakeGate discoveries,
+        DiscoveryGenerations generations,
         Controllers controllers) {
 
     static TargetContext of(
@@ -43,6 +45,9 @@ record TargetContext(
                         limits.handshakes(),
                         new ConnectionMetrics(
                                 connections.open(), new Counter(), connections.dropped())),
+                new DiscoveryGenerations(
+                        limits.connections(),
+                        TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis())),
                 new Controllers());
     }
 }

@@ -221,7 +221,9 @@ public final class StorageServer implements AutoCloseable {
         int port = ((InetSocketAddress) nbd.addresses().getFirst()).getPort();
         nbdAddress = config.nbdAt(port);
         NvmeAdvertisement advertisement = new NvmeAdvertisement(client, self, addresses::known);
-        subsystems = new SubsystemCatalog(cluster, client, placements, opener, advertisement::port);
+        subsystems =
+                new SubsystemCatalog(
+                        cluster, client, placements, opener, advertisement::port, addresses::known);
         nvmeAddress = config.nvme().map(nvme -> startNvme(nvme, loops, clients, metrics));
 
         EventLoop loop = loops.next();

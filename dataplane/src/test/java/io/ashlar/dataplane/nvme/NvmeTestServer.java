@@ -23,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
@@ -52,6 +53,9 @@ public final class NvmeTestServer implements SubsystemDirectory, AutoCloseable {
 
     /** The error with which every attach fails. */
     volatile Optional<ErrorCode> failure = Optional.empty();
+
+    /** The process that discovery lists; empty for a server that is down. */
+    volatile OptionalLong process = OptionalLong.of(1);
 
     private final EventLoopGroup loops = Transport.best().loops(2);
     private final List<Volume> volumes = new CopyOnWriteArrayList<>();
@@ -104,7 +108,7 @@ public final class NvmeTestServer implements SubsystemDirectory, AutoCloseable {
         reply.done(
                 volumes.stream()
                         .filter(_ -> hostNqn.equals(HostPdus.HOST))
-                        .map(volume -> new Port(volume.nqn(), address(), SLOT))
+                        .map(volume -> new Port(volume.nqn(), address(), SLOT, true, process))
                         .toList());
     }
 

@@ -33,6 +33,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -155,12 +156,19 @@ class SubsystemCatalogTest {
                     new Port(
                             PublicationNqn.of(subsystem),
                             address.resolve(),
-                            row.nvme().orElseThrow().slot()));
+                            row.nvme().orElseThrow().slot(),
+                            row.id().name().equals("server-1"),
+                            OptionalLong.of(row.nonce())));
         }
 
-        List<Port> ports = await(reply -> directory().discover("nqn.listed", reply));
-
-        assertEquals(expected, Set.copyOf(ports));
+        Await.until(
+                "server-1 has read the servers table",
+                60,
+                () ->
+                        expected.equals(
+                                Set.copyOf(
+                                        SubsystemCatalogTest.<List<Port>>await(reply ->
+                                                directory().discover("nqn.listed", reply)))));
         assertEquals(
                 List.of(),
                 SubsystemCatalogTest.<List<Port>>await(

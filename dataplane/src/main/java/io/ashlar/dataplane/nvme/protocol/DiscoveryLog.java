@@ -21,24 +21,10 @@ public final class DiscoveryLog {
     private static final int NVM_SUBSYSTEM = 2;
     private static final int ADMIN_QUEUE_ENTRIES = 32;
 
-    private List<Entry> entries = List.of();
-    private long generation;
-
-    /** Creates an empty log. */
-    public DiscoveryLog() {}
-
-    /** Replaces the entries, and returns whether they differ. */
-    public boolean update(List<Entry> next) {
-        if (next.equals(entries)) {
-            return false;
-        }
-        entries = List.copyOf(next);
-        generation++;
-        return true;
-    }
+    private DiscoveryLog() {}
 
     /** Returns the whole page. */
-    public byte[] page() {
+    public static byte[] page(long generation, List<Entry> entries) {
         Fields page =
                 new Fields(ENTRY_BYTES * (entries.size() + 1))
                         .u64(0, generation)

@@ -20,6 +20,8 @@ import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.PublishedSubsystem;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.net.InetSocketAddress;
@@ -29,6 +31,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -51,21 +54,29 @@ public final class SubsystemCatalog implements SubsystemDirectory {
     private final VolumeLookup<VolumeId> lookup;
     private final VolumeOpener opener;
     private final Supplier<Optional<NvmePort>> ownPort;
+    private final Supplier<List<ServerRow>> servers;
     private final SnapshotAttachments snapshots;
 
-    /** Creates a catalog. {@code ownPort} returns this server's port, once it is recorded. */
+    /**
+     * Creates a catalog.
+     *
+     * @param ownPort returns this server's port, once it is recorded
+     * @param servers returns the servers table as last read
+     */
     public SubsystemCatalog(
             ClusterId cluster,
             MetadataClient client,
             Placements placements,
             VolumeOpener opener,
-            Supplier<Optional<NvmePort>> ownPort) {
+            Supplier<Optional<NvmePort>> ownPort,
+            Supplier<List<ServerRow>> servers) {
         this.cluster = cluster;
         this.discoveries = bounded(client);
         this.lookup = new VolumeLookup<>(bounded(client)::ask, placements);
         this.snapshots = new SnapshotAttachments(host -> published(client::ask, host));
         this.opener = opener;
         this.ownPort = ownPort;
+        this.servers = servers;
     }
 
     private static BoundedQueries bounded(MetadataClient client) {
@@ -111,7 +122,13 @@ public final class SubsystemCatalog implements SubsystemDirectory {
     }
 
     /** Omits the servers whose names cannot be resolved. */
-    private static List<Port> ports(List<PublishedSubsystem> subsystems) {
+    private List<Port> ports(List<PublishedSubsystem> subsystems) {
+        Map<NvmePort, OptionalLong> processes = new HashMap<>();
+        for (ServerRow row : servers.get()) {
+            if (row.state() == ServerState.ALIVE) {
+                row.nvme().ifPresent(port -> processes.put(port, OptionalLong.of(row.nonce())));
+            }
+        }
         Map<HostPort, InetSocketAddress> resolved = new HashMap<>();
         List<Port> ports = new ArrayList<>();
         for (PublishedSubsystem subsystem : subsystems) {
@@ -119,11 +136,23 @@ public final class SubsystemCatalog implements SubsystemDirectory {
                 InetSocketAddress address =
                         resolved.computeIfAbsent(port.address(), HostPort::resolve);
                 if (!address.isUnresolved()) {
-                    ports.add(new Port(subsystem.nqn(), address, port.slot()));
+                    ports.add(
+                            new Port(
+                                    subsystem.nqn(),
+                                    address,
+                                    port.slot(),
+                                    isOnThisMachine(port, address),
+                                    processes.getOrDefault(port, OptionalLong.empty())));
                 }
             }
         }
         return ports;
+    }
+
+    /** Debian maps a machine's own name to 127.0.1.1. Every machine has a "localhost". */
+    private boolean isOnThisMachine(NvmePort port, InetSocketAddress resolved) {
+        return ownPort.get().equals(Optional.of(port))
+                || (resolved.getAddress().isLoopbackAddress() && !port.address().isLoopback());
     }
 
     @Override
