@@ -89,6 +89,23 @@ prepare_for_load() {
   trap '' PIPE
 }
 
+# Writes and flushes the file $1 in the background, until a write fails.
+start_writer() {
+  prepare_for_load
+  rm -f /tmp/stop
+  while [ ! -e /tmp/stop ]; do
+    dd if=/dev/urandom of="$1" bs=4096 count=4 conv=fsync status=none || exit
+    sleep 0.1
+  done >/tmp/writer.log 2>&1 </dev/null &
+  writer=$!
+}
+
+# Ends the writer, and fails if one of its writes has failed.
+stop_writer() {
+  touch /tmp/stop
+  wait "$writer" || { cat /tmp/writer.log && false; }
+}
+
 # Starts fio in the background.
 start_fio() {
   prepare_for_load

@@ -1,11 +1,11 @@
-"""The NVMe scenario in which the guest authenticates with DH-HMAC-CHAP."""
+"""The NVMe scenarios in which the guest authenticates with DH-HMAC-CHAP."""
 
 import pathlib
 import signal
 
 from attached import SHARED_CLUSTER, scenario
 from cluster import Failed, until
-from nvme_host import DIGESTS, HOST_NQN, LIMIT, Host, boot
+from nvme_host import DIGESTS, HOST_NQN, LIMIT, Host, Path, boot
 from stage import Stage
 
 SECRETS = "nvme.secrets"
@@ -63,6 +63,53 @@ def nvme_auth(stage: Stage) -> None:
         stage.say("connect-all authenticates three paths; a live path accepts a new secret")
 
 
+@scenario(*SHARED_CLUSTER, secrets_option, slow=True)
+def nvme_secret_added(stage: Stage) -> None:
+    """the manual's steps add, replace and remove a secret while the guest writes to ext4"""
+    if stage.kernel == "6.1":
+        raise Failed("Debian's cloud kernel 6.1 is built without NVMe authentication")
+    with boot(stage) as host:
+        install(stage)
+        volume = host.create(stage.volume, 32)
+        host.connect_all(volume)
+        disk = host.disk(volume)
+        host.do(f"mkfs.ext4 -q {disk} && mount -t ext4 {disk} /disk && start_writer /disk/file")
+
+        def paths(count: int = 3) -> list[Path]:
+            return host.await_live(volume, f"{count} usable paths", lambda live: count == sum(
+                path.ana_state.endswith("optimized") for path in live))
+
+        def reset_all(authentications: int) -> None:
+            host.do("no_errors && dmesg -c >/dev/null")
+            for path in paths():
+                host.do(f"nvme reset /dev/{path.controller}")
+                paths()
+            host.do(f"[ $(dmesg | grep -c 'qid 0: authenticated$') = {authentications} ]")
+
+        first, second = generate(host, 1, 32), generate(host, 1, 32)
+        for old in paths():
+            host.connect(volume, old.address,
+                         f"--reconnect-delay 1 --dhchap-secret {first} --duplicate-connect")
+            paths(4)
+            host.do(f"nvme disconnect -d {old.controller}")
+        host.do("! grep -l none /sys/class/nvme/*/dhchap_secret")
+        install(stage, first)
+        reset_all(3)
+        stage.say("a secret was added, and all paths authenticate")
+
+        install(stage, first, second)
+        for path in paths():
+            host.do(f"echo {second} >/sys/class/nvme/{path.controller}/dhchap_secret")
+        install(stage, second)
+        reset_all(3)
+        stage.say("the secret was replaced")
+
+        install(stage)
+        reset_all(0)
+        host.do("stop_writer && umount /disk && no_errors")
+        stage.say("the secret was removed; no write failed")
+
+
 def generate(host: Host, transform: int, length: int) -> str:
     return host.do(f"nvme gen-dhchap-key --hmac {transform} --key-length {length} --nqn {HOST_NQN}")
 
@@ -75,6 +122,6 @@ def install(stage: Stage, *lines: str) -> None:
     sizes = cluster.log_sizes()
     for server in cluster.servers:
         cluster.send(server, signal.SIGHUP)
+    message = f"the secrets of {1 if lines else 0} NVMe host"
     until("all servers read their secrets again",
-          lambda: len(cluster.logged("the secrets of 1 NVMe host", sizes)) == len(cluster.servers),
-          LIMIT)
+          lambda: len(cluster.logged(message, sizes)) == len(cluster.servers), LIMIT)

@@ -262,6 +262,14 @@ final class QueueSetup implements HostConnection.Phase {
         if (finished) {
             return;
         }
+        if (!connect.isDiscovery() && context.secrets().lacks(connect.hostNqn())) {
+            // After a failed authentication, the host would give up the path for good.
+            LOG.warn(
+                    "NVMe host {} must authenticate, but this server has no secret for it: add its line to --nvme-secrets",
+                    connect.hostNqn());
+            busy(command, "this server cannot authenticate the host");
+            return;
+        }
         AuthenticationCommands authentication =
                 new AuthenticationCommands(
                         context.secrets().begin(connect.hostNqn(), connect.subsystemNqn()));

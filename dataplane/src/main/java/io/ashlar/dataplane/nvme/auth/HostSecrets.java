@@ -16,4 +16,9 @@ public interface HostSecrets {
      * @return empty if this host need not authenticate
      */
     Optional<Authentication> begin(String hostNqn, String subsystemNqn);
+
+    /** Returns whether the host must authenticate, but no secret of it is known. */
+    default boolean lacks(String hostNqn) {
+        return false;
+    }
 }

@@ -114,6 +114,11 @@ public final class SecretsFile implements HostSecrets, Reloadable {
     }
 
     @Override
+    public boolean lacks(String hostNqn) {
+        return required && !hosts.containsKey(NodeNqn.withoutNumber(hostNqn));
+    }
+
+    @Override
     public String readAgain() {
         hosts = read(path);
         return "the secrets of " + hosts.size() + " NVMe hosts in " + path;

@@ -127,6 +127,30 @@ class AuthenticatedQueueTest {
     }
 
     @Test
+    void aServerThatHasLostAHostsLineLetsItTryAgain(@TempDir Path folder) throws IOException {
+        Path file = Files.createTempFile(folder, "empty", "");
+        SecretsFile lacking = SecretsFile.open(file, /* required= */ true);
+        try (NvmeTestServer strict = new NvmeTestServer(lacking);
+                RawQueue early = new RawQueue(strict.address(), false);
+                RawQueue later = new RawQueue(strict.address(), false)) {
+            assertEquals(subsystem, strict.add(1 << 20).nqn().toString());
+            assertBusy(early, 0, ANY_CONTROLLER);
+
+            Files.writeString(file, String.join(" ", ChapHost.NQN, SECRET, CONTROLLER_SECRET));
+            lacking.readAgain();
+            connect(later, 0, ANY_CONTROLLER);
+            authenticate(later);
+        }
+    }
+
+    /** Controller Busy, without Do Not Retry. */
+    private void assertBusy(RawQueue queue, int queueId, int controller) throws IOException {
+        byte[] names = HostPdus.connectData(subsystem, ChapHost.NQN, controller);
+        assertEquals(0x181, queue.call(HostPdus.connect(queueId, 32, 0), names).status());
+        queue.assertClosed();
+    }
+
+    @Test
     void aWrongSecretEndsTheConnectionAfterTheFailureMessage() throws IOException {
         try (RawQueue admin = new RawQueue(server.address(), false)) {
             connect(admin, 0, ANY_CONTROLLER);
