@@ -61,7 +61,12 @@ spec:
         {{- /* Volumes grow while in use, so the resizer need not watch all pods. */}}
         {{- include "ashlar.sidecar" (list . "resizer" (append $elected "--handle-volume-inuse-error=false")) | nindent 8 }}
         {{- if .Capabilities.APIVersions.Has "snapshot.storage.k8s.io/v1/VolumeSnapshotClass" }}
-        {{- include "ashlar.sidecar" (list . "snapshotter" $elected) | nindent 8 }}
+        {{- $snapshotter := $elected }}
+        {{- /* Without this version of the group CRDs, the feature gate would stop all snapshots. */}}
+        {{- if .Capabilities.APIVersions.Has "groupsnapshot.storage.k8s.io/v1/VolumeGroupSnapshotClass" }}
+        {{- $snapshotter = append $elected "--feature-gates=CSIVolumeGroupSnapshot=true" }}
+        {{- end }}
+        {{- include "ashlar.sidecar" (list . "snapshotter" $snapshotter) | nindent 8 }}
         {{- end }}
         {{- if .Values.healthMonitor.enabled }}
         {{- include "ashlar.sidecar" (list . "healthMonitor" $elected) | nindent 8 }}
