@@ -19,6 +19,14 @@ spec:
   template:
     metadata:
       {{- include "ashlar.podMeta" (list . "node" "driver") | nindent 6 }}
+        {{- if .Values.topology.enabled }}
+        {{- $zones := include "ashlar.zones" . | fromJson }}
+        {{- $onServers := dict }}
+        {{- range $node, $_ := $zones.ofServers }}
+          {{- $_ := set $onServers $node (get $zones.reported $node) }}
+        {{- end }}
+        checksum/zones: {{ toJson $onServers | sha256sum | quote }}
+        {{- end }}
     spec:
       hostNetwork: true # connections to volumes outlive the pod
       dnsPolicy: ClusterFirstWithHostNet
@@ -46,7 +54,20 @@ spec:
       containers:
         - name: driver
           {{- include "ashlar.container" (list . .Values.node) | nindent 10 }}
+          {{- if .Values.topology.enabled }}
+          command:
+            - sh
+            - -ec
+            - |
+              file=/etc/ashlar/zones/$NODE
+              [ ! -e "$file" ] || set -- "$@" "--zone=$(cat "$file")"
+              exec "$@"
+            - sh
+            - ashlar
+            - csi
+          {{- else }}
           command: [ashlar, csi]
+          {{- end }}
           args:
             - --mode=node
             - --endpoint=unix:///csi/csi.sock
@@ -87,6 +108,11 @@ spec:
             {{- if $fuse }}
             - name: cgroups
               mountPath: /host/cgroup
+            {{- end }}
+            {{- if .Values.topology.enabled }}
+            - name: zones
+              mountPath: /etc/ashlar/zones
+              readOnly: true
             {{- end }}
             {{- if .Values.tls.secretName }}
             {{- include "ashlar.tlsMount" . | nindent 12 }}
@@ -133,6 +159,11 @@ spec:
           hostPath:
             path: /sys/fs/cgroup
             type: Directory
+        {{- end }}
+        {{- if .Values.topology.enabled }}
+        - name: zones
+          configMap:
+            name: ashlar-zones
         {{- end }}
         {{- if $modprobe }}
         - name: modules
