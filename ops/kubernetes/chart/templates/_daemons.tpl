@@ -51,7 +51,7 @@ readinessProbe:
 {{- end }}
 
 {{/*
-The Service, StatefulSet, disruption budget and volumes of one kind of daemon. Argument: a dictionary with
+The Service, StatefulSet, disruption budgets and volumes of one kind of daemon. Argument: a dictionary with
 root, component, daemons, ports (by name) and pod (the pod template, as text).
 */}}
 {{- define "ashlar.daemons" -}}
@@ -108,16 +108,7 @@ spec:
         resources:
           requests:
             storage: 1Gi
----
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  {{- include "ashlar.objectMeta" (list $root $component) | nindent 2 }}
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels:
-      app: ashlar-{{ $component }}
+{{- include "ashlar.budgets" . }}
 {{- range $i, $daemon := .daemons }}
 ---
 apiVersion: v1
