@@ -42,7 +42,7 @@ server:
   #     name: worker-1-b        # unique and permanent (default: the node, with '-' for '.')
   #     zone: rack-1            # the failure domain (default: the node)
   #     path: /mnt/ashlar       # the directory on the node (default: server-NAME below hostPath)
-  #     devices: [a, b=500GiB]  # subdirectories of path, one per disk, with an optional capacity (default: path itself)
+  #     devices: [a, b=500GiB]  # subdirectories of path, one per disk, with an optional capacity (default: one in path)
   nodes: []
   hostPath: /var/lib/ashlar
   # Options of 'ashlar server' for all servers, such as 'resync-rate: 100MiB'.

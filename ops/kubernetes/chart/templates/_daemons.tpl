@@ -10,16 +10,29 @@ PersistentVolume that is reserved for its claim.
 ashlar-{{ index . 0 }}-{{ index . 1 }}-{{ printf "%s:%s" $daemon.node $daemon.path | sha256sum | trunc 8 }}
 {{- end }}
 
-{{/* Gives the host directory, and the disks that are mounted directly below it, to the image's user. */}}
+{{/*
+Gives a daemon's own directory and its devices to the image's user. The host path may hold other things too.
+Arguments: the root context and the component's name.
+*/}}
 {{- define "ashlar.ownerContainer" -}}
+{{- $component := index . 1 -}}
 - name: set-owner
-  {{- include "ashlar.image" . | nindent 2 }}
+  {{- include "ashlar.image" (index . 0) | nindent 2 }}
   command:
     - sh
     - -ec
     - |
-      find /var/lib/ashlar -maxdepth 1 -type d -exec chown 10800:10800 {} +
-      chmod 750 /var/lib/ashlar
+      own() { mkdir -p "$1" && chown 10800:10800 "$1" && chmod 750 "$1"; }
+      [ "$(stat -c %u /var/lib/ashlar)" = 10800 ] || chmod o+x /var/lib/ashlar
+      own /var/lib/ashlar/{{ $component }}
+      {{- if eq $component "server" }}
+      devices=$(sed -n 's/^device = \([^=]*\).*/\1/p' "/etc/ashlar/servers/$POD_NAME.conf")
+      for device in $devices; do
+        own "$device" || true # a failed disk must not keep the server from starting
+      done
+  env:
+    {{- include "ashlar.fieldVariable" (list "POD_NAME" "metadata.name") | nindent 4 }}
+      {{- end }}
   terminationMessagePolicy: FallbackToLogsOnError
   securityContext:
     runAsUser: 0
@@ -30,6 +43,11 @@ ashlar-{{ index . 0 }}-{{ index . 1 }}-{{ printf "%s:%s" $daemon.node $daemon.pa
   volumeMounts:
     - name: data
       mountPath: /var/lib/ashlar
+    {{- if eq $component "server" }}
+    - name: options
+      mountPath: /etc/ashlar/servers
+      readOnly: true
+    {{- end }}
 {{- end }}
 
 {{/* A daemon is live while it waits for the metadata group, and ready once it has caught up. */}}

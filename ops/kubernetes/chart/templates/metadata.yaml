@@ -10,7 +10,7 @@ spec:
   {{- include "ashlar.podUser" . | nindent 2 }}
   automountServiceAccountToken: false
   initContainers:
-    {{- include "ashlar.ownerContainer" . | nindent 4 }}
+    {{- include "ashlar.ownerContainer" (list . "metadata") | nindent 4 }}
   containers:
     - name: metadata
       {{- include "ashlar.container" (list . .Values.metadata) | nindent 6 }}

@@ -11,7 +11,7 @@ spec:
   dnsPolicy: ClusterFirstWithHostNet
   {{- end }}
   initContainers:
-    {{- include "ashlar.ownerContainer" . | nindent 4 }}
+    {{- include "ashlar.ownerContainer" (list . "server") | nindent 4 }}
   containers:
     - name: server
       {{- include "ashlar.container" (list . .Values.server) | nindent 6 }}
