@@ -57,6 +57,9 @@ server:
   tolerations: []
   podAnnotations: {}
 
+# Mode cluster: the SELinux context of the metadata peers and servers, which must have access to their host paths.
+seLinuxOptions: {type: spc_t}
+
 # Allows an upgrade to restart servers or metadata peers while one of them is not ready.
 upgradeWhileDegraded: false
 

@@ -50,6 +50,12 @@ Arguments: the root context and the component's name.
     {{- end }}
 {{- end }}
 
+{{/* Kubernetes does not relabel host paths, so SELinux would deny them to an ordinary container. */}}
+{{- define "ashlar.daemonUser" -}}
+{{ include "ashlar.podUser" . }}
+  seLinuxOptions: {{ .Values.seLinuxOptions | default (dict "type" "spc_t") | toJson }}
+{{- end }}
+
 {{/* A daemon is live while it waits for the metadata group, and ready once it has caught up. */}}
 {{- define "ashlar.daemonProbes" -}}
 startupProbe:

@@ -7,7 +7,7 @@ metadata:
   {{- include "ashlar.podMeta" (list . "metadata" "metadata") | nindent 2 }}
 spec:
   {{- include "ashlar.podSettings" (list . .Values.metadata) | nindent 2 }}
-  {{- include "ashlar.podUser" . | nindent 2 }}
+  {{- include "ashlar.daemonUser" . | nindent 2 }}
   automountServiceAccountToken: false
   initContainers:
     {{- include "ashlar.ownerContainer" (list . "metadata") | nindent 4 }}

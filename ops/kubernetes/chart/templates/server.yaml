@@ -3,7 +3,7 @@ metadata:
   {{- include "ashlar.podMeta" (list . "server" "server") | nindent 2 }}
 spec:
   {{- include "ashlar.podSettings" (list . .Values.server) | nindent 2 }}
-  {{- include "ashlar.podUser" . | nindent 2 }}
+  {{- include "ashlar.daemonUser" . | nindent 2 }}
   automountServiceAccountToken: false
   terminationGracePeriodSeconds: 60 # a server hands its leases over on SIGTERM
   {{- if .Values.server.hostNetwork }}
