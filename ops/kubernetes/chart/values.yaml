@@ -17,6 +17,7 @@ tls:
 
 masterKey:
   # A Secret with a master key file, for storage classes with 'encrypted: true'.
+  # Keep a copy elsewhere: the Secret is deleted with its namespace, and the volumes cannot be read without it.
   secretName: ""
   # The file's name in that Secret.
   key: master.keys
