@@ -98,7 +98,7 @@ api:
   secretName: ""
   replicas: 2
   serviceType: ClusterIP
-  # The S3 backup stores that callers may name, such as 'offsite: s3://bucket/prefix'. They need a memory limit of 1Gi.
+  # The S3 backup stores that callers may name, such as 'offsite: s3://bucket/prefix'. They need a memory limit of 1536Mi.
   backupStores: {}
   # A Secret with backup.key, the key file of these stores.
   backupKeySecretName: ""

@@ -89,7 +89,7 @@
     {{- fail "api.enabled needs api.secretName, a Secret with the API's tls.crt and tls.key" }}
   {{- end }}
   {{- if and $values.api.backupStores (eq (toString (($values.api.resources).limits).memory) "256Mi") }}
-    {{- fail "the jobs of api.backupStores do not fit into 256Mi: set api.resources.limits.memory=1Gi" }}
+    {{- fail "the jobs of api.backupStores do not fit into 256Mi: set api.resources.limits.memory=1536Mi" }}
   {{- end }}
 {{- end }}
 
