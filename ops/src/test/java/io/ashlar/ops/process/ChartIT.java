@@ -10,10 +10,14 @@ import io.ashlar.ops.cli.OptionsPage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -65,7 +69,7 @@ class ChartIT {
                 .toArray(String[]::new);
     }
 
-    private static List<JsonNode> parse(String yaml) {
+    static List<JsonNode> parse(String yaml) {
         LoaderOptions strict = new LoaderOptions();
         strict.setAllowDuplicateKeys(false);
         ObjectMapper mapper = new ObjectMapper();
@@ -79,7 +83,7 @@ class ChartIT {
         return parse(Program.run(LIMIT, helm("template", options)));
     }
 
-    private static JsonNode find(List<JsonNode> objects, String kind, String name) {
+    static JsonNode find(List<JsonNode> objects, String kind, String name) {
         return objects.stream()
                 .filter(object -> object.path("kind").asText().equals(kind))
                 .filter(object -> object.at("/metadata/name").asText().equals(name))
@@ -186,7 +190,11 @@ class ChartIT {
             JsonNode container = pod.at("/containers/0");
             String[] words =
                     Stream.concat(
-                                    container.get("command").valueStream().skip(1),
+                                    container
+                                            .get("command")
+                                            .valueStream()
+                                            .dropWhile(word -> !word.asText().equals("ashlar"))
+                                            .skip(1),
                                     container.get("args").valueStream())
                             .map(word ->
                                     word.asText()
@@ -279,6 +287,183 @@ class ChartIT {
         assertEquals("1000000", storageClass.at("/parameters/iops").textValue());
     }
 
+    @Test
+    void groupSnapshotsAreEnabledOnlyWhereTheirApiExists() {
+        String gate = "--feature-gates=CSIVolumeGroupSnapshot=true";
+        JsonNode snapshotter =
+                find(render(DRIVER, ALL_APIS), "Deployment", "ashlar-controller")
+                        .at("/spec/template/spec/containers/4");
+        assertEquals("snapshotter", snapshotter.get("name").asText());
+        assertTrue(words(snapshotter.get("args")).contains(gate), snapshotter::toString);
+
+        String apis =
+                "--api-versions=snapshot.storage.k8s.io/v1/VolumeSnapshotClass,"
+                        + "groupsnapshot.storage.k8s.io/v1beta2/VolumeGroupSnapshotClass";
+        assertFalse(render(DRIVER, apis).toString().contains(gate));
+    }
+
+    private static List<String> words(JsonNode array) {
+        return array.valueStream().map(JsonNode::asText).toList();
+    }
+
+    @Test
+    void aNodePluginIsStartedWithTheZoneOfItsFirstServer() throws IOException {
+        List<JsonNode> objects =
+                render(ALL_FEATURES, ALL_APIS, "--set=server.nodes[1]=c,server.nodes[3]=b");
+        for (var file : find(objects, "ConfigMap", "ashlar-zones").get("data").properties()) {
+            Files.writeString(scratch.resolve(file.getKey()), file.getValue().asText());
+        }
+        JsonNode driver =
+                find(objects, "DaemonSet", "ashlar-node").at("/spec/template/spec/containers/0");
+        String script =
+                driver.at("/command/2").asText().replace("/etc/ashlar/zones", scratch.toString());
+        Map.of("a.example", "csi --zone=a.example\n", "b", "csi --zone=rack-2\n", "d", "csi\n")
+                .forEach((node, started) ->
+                        assertEquals(
+                                started,
+                                Program.run(
+                                        LIMIT,
+                                        "env",
+                                        "NODE=" + node,
+                                        "sh",
+                                        "-ec",
+                                        script,
+                                        "sh",
+                                        "echo",
+                                        "csi")));
+    }
+
+    @Test
+    void eachDaemonOfANodeHasABudgetOfItsOwnUnlessTheQuorumWouldBeLost() {
+        assertEquals(
+                List.of("1 of all ashlar-metadata", "1 of all ashlar-server"),
+                budgets(render(CLUSTER, "--set=metadata.nodes={a,b,a}")));
+        assertEquals(
+                List.of(
+                        "1 of [ashlar-metadata-0, ashlar-metadata-2, ashlar-metadata-3]",
+                        "1 of [ashlar-metadata-1, ashlar-metadata-4]",
+                        "1 of [ashlar-server-0, ashlar-server-1]",
+                        "1 of [ashlar-server-2]"),
+                budgets(render(ALL_FEATURES, ALL_APIS, "--set=metadata.nodes={a,a,b,c,b}")));
+    }
+
+    /** Describes how many of which pods each disruption budget allows to be evicted. */
+    private static List<String> budgets(List<JsonNode> objects) {
+        return objects.stream()
+                .filter(object -> object.path("kind").asText().equals("PodDisruptionBudget"))
+                .map(object -> budget(object.get("spec")))
+                .sorted()
+                .toList();
+    }
+
+    private static String budget(JsonNode spec) {
+        List<String> pods = words(spec.at("/selector/matchExpressions/0/values"));
+        return pods.isEmpty()
+                ? spec.get("maxUnavailable")
+                        + " of all "
+                        + spec.at("/selector/matchLabels/app").asText()
+                : (pods.size() - spec.get("minAvailable").asInt()) + " of " + pods;
+    }
+
+    @Test
+    void theDaemonsMayUseHostPathsUnderSelinux() {
+        // 'helm upgrade --reuse-values' from an earlier chart has no such value.
+        Map.of("seLinuxOptions=null", "spc_t", "seLinuxOptions.type=super_t", "super_t")
+                .forEach((value, type) -> {
+                    List<JsonNode> objects = render(CLUSTER, "--set=" + value);
+                    for (String name : List.of("ashlar-metadata", "ashlar-server")) {
+                        JsonNode pod = find(objects, "StatefulSet", name).at("/spec/template/spec");
+                        assertEquals(type, pod.at("/securityContext/seLinuxOptions/type").asText());
+                    }
+                });
+    }
+
+    @Test
+    void aDaemonTakesOnlyItsOwnDirectories() throws IOException {
+        Program.require(
+                "root".equals(System.getProperty("user.name")), "only root can change an owner");
+        Path host = scratch.resolve("host");
+        for (String directory : List.of("a", "foreign", "lost+found")) {
+            Files.createDirectories(host.resolve(directory));
+        }
+        Files.setPosixFilePermissions(host, PosixFilePermissions.fromString("rwx------"));
+        Files.createSymbolicLink(host.resolve("failed"), Path.of("missing"));
+        List<JsonNode> objects =
+                render(ALL_FEATURES, ALL_APIS, "--set=server.nodes[2].devices={failed,a,b=9GiB}");
+        JsonNode options =
+                find(objects, "ConfigMap", "ashlar-server").at("/data/ashlar-server-2.conf");
+        Files.writeString(
+                scratch.resolve("pod.conf"),
+                options.asText().replace("/var/lib/ashlar", host.toString()));
+        for (String name : List.of("ashlar-metadata", "ashlar-server")) {
+            String script =
+                    find(objects, "StatefulSet", name)
+                            .at("/spec/template/spec/initContainers/0/command/2")
+                            .asText()
+                            .replace("/var/lib/ashlar", host.toString())
+                            .replace("/etc/ashlar/servers", scratch.toString());
+            Program.run(LIMIT, "env", "POD_NAME=pod", "sh", "-ec", script);
+        }
+
+        String owned =
+                Program.run(LIMIT, "find", host.toString(), "-uid", "10800", "-printf", "%P %m\\n");
+        assertEquals(
+                List.of("a 750", "b 750", "metadata 750", "server 750"),
+                owned.lines().sorted().toList());
+        assertEquals(
+                "rwx-----x", PosixFilePermissions.toString(Files.getPosixFilePermissions(host)));
+    }
+
+    private static String notes(String... options) {
+        String[] command =
+                Stream.concat(
+                                Stream.of(
+                                        HELM.toString(),
+                                        "install",
+                                        "ashlar",
+                                        CHART.toString(),
+                                        "--dry-run=client"),
+                                Stream.of(options))
+                        .toArray(String[]::new);
+        String printed = Program.run(LIMIT, command);
+        return printed.substring(printed.indexOf("\nNOTES:"));
+    }
+
+    @Test
+    void theNotesWarnThatTheKeysAreDeletedWithTheNamespace() {
+        String notes =
+                notes(
+                        DRIVER,
+                        "--namespace=storage",
+                        "--set=masterKey.secretName=first,api.backupKeySecretName=second");
+        for (String secret : List.of("first", "second")) {
+            assertTrue(notes.contains("namespace storage deletes the Secret " + secret), notes);
+        }
+    }
+
+    @Test
+    void theAdvisedMemoryOfTheApiExceedsItsHeapAndBuffers() throws IOException {
+        String api = "--set=api.enabled=true,api.secretName=web,api.backupStores.a=s3://bucket";
+        String limit = "--set=api.resources.limits.memory=";
+        int advised = number("limits.memory=(\\d+)Mi", notes(DRIVER, api, limit + "1.5G"));
+        String launcher = Files.readString(Path.of("bin", "ashlar"));
+        int heap = 1024 * number("\n +api\\) .* -Xmx(\\d+)g", launcher);
+        int buffers = number("\n +api\\) .*MaxDirectMemorySize=(\\d+)m", launcher);
+        int rest = 256; // the whole limit of an instance without backup stores
+        assertTrue(advised >= heap + buffers + rest, advised + " MiB");
+        assertFalse(notes(DRIVER, api, limit + advised / 1024.0 + "Gi").contains("memory limit"));
+    }
+
+    private static int number(String pattern, String text) {
+        MatchResult found =
+                Pattern.compile(pattern)
+                        .matcher(text)
+                        .results()
+                        .findFirst()
+                        .orElseThrow(() -> new AssertionError("no " + pattern + " in " + text));
+        return Integer.parseInt(found.group(1));
+    }
+
     /** The schema writes a value's path with slashes, and the templates with dots. */
     @ParameterizedTest
     @CsvSource(
@@ -313,7 +498,7 @@ class ChartIT {
                     cluster | server.hostPath=/                         | server.hostPath
                     cluster | server.options.resync=1MiB                | resync
                     cluster | networkPolicy.enabled=true                | networkPolicy.nodeCIDRs
-                    all     | api.resources.limits.memory=256Mi         | limits.memory=1Gi
+                    all     | api.resources.limits.memory=256Mi         | limits.memory=1536Mi
                     all     | server.hostNetwork=true                   | server.hostNetwork
                     all     | server.nodes[2].path=/var/lib/ashlar/server-b | server.nodes[2]
                     all     | server.nodes[2].devices={../etc}          | server.nodes.2.devices

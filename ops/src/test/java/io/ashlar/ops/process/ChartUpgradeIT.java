@@ -1,90 +1,132 @@
 package io.ashlar.ops.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.common.crypt.Sha256;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Tests the chart's checks against a running release, with the real {@code helm} and a fake API
- * server. The release has one metadata peer and five servers, all ready, a master key, and no TLS.
+ * Tests the chart's checks against what a cluster already has, with the real {@code helm} and a
+ * fake API server.
  */
 @Tag("long")
 class ChartUpgradeIT {
 
+    private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final Path HELM = Path.of("target", "kubernetes-tools", "bin", "helm");
+    private static final String UPGRADE = "--is-upgrade";
 
-    private static final Map<String, String> OBJECTS =
-            Map.of(
-                    "/version",
-                    """
-                    {"major": "1", "minor": "34", "gitVersion": "v1.34.0"}\
-                    """,
-                    "/api",
-                    """
-                    {"kind": "APIVersions", "versions": ["v1"]}\
-                    """,
-                    "/apis",
-                    """
-                    {"kind": "APIGroupList", "groups": []}\
-                    """,
-                    "/api/v1",
-                    """
-                    {"kind": "APIResourceList", "groupVersion": "v1", "resources": [
-                      {"name": "configmaps", "kind": "ConfigMap", "namespaced": true},
-                      {"name": "persistentvolumeclaims", "kind": "PersistentVolumeClaim", "namespaced": true}]}\
-                    """,
-                    "/apis/apps/v1",
-                    """
-                    {"kind": "APIResourceList", "groupVersion": "apps/v1", "resources": [
-                      {"name": "statefulsets", "kind": "StatefulSet", "namespaced": true}]}\
-                    """,
-                    "/api/v1/namespaces/ashlar/configmaps/ashlar",
-                    """
-                    {"apiVersion": "v1", "kind": "ConfigMap", "data":
-                      {"ASHLAR_METADATA": "ashlar-metadata-0.ashlar-metadata.ashlar.svc.cluster.local:10801"}}\
-                    """,
-                    "/apis/apps/v1/namespaces/ashlar/statefulsets/ashlar-metadata",
-                    statefulSet(1, ""),
-                    "/apis/apps/v1/namespaces/ashlar/statefulsets/ashlar-server",
-                    statefulSet(
-                            5,
-                            """
-                            {"name": "master-key", "secret": {"secretName": "keys"}}\
-                            """));
+    /** One metadata peer and five servers, all ready, with a master key and without TLS. */
+    private static final String RUNNING =
+            """
+            apiVersion: v1
+            kind: ConfigMap
+            metadata: {name: ashlar}
+            data:
+              ASHLAR_METADATA: ashlar-metadata-0.ashlar-metadata.ashlar.svc.cluster.local:10801
+            ---
+            apiVersion: apps/v1
+            kind: StatefulSet
+            metadata: {name: ashlar-metadata}
+            spec: {replicas: 1}
+            status: {readyReplicas: 1}
+            ---
+            apiVersion: apps/v1
+            kind: StatefulSet
+            metadata: {name: ashlar-server}
+            spec:
+              replicas: 5
+              template: {spec: {volumes: [{name: master-key, secret: {secretName: keys}}]}}
+            status: {readyReplicas: 5}
+            """;
 
-    private static String statefulSet(int replicas, String volumes) {
-        return """
-        {"apiVersion": "apps/v1", "kind": "StatefulSet",
-         "spec": {"replicas": %d, "template": {"spec": {"volumes": [%s]}}},
-         "status": {"readyReplicas": %d}}\
-        """
-                .formatted(replicas, volumes, replicas);
+    /** The classes as the latest release installs them. */
+    private static final String CLASSES =
+            """
+            apiVersion: storage.k8s.io/v1
+            kind: StorageClass
+            metadata: {name: ashlar}
+            provisioner: csi.ashlar.io
+            parameters: {csi.storage.k8s.io/fstype: ext4, mirrors: "3"}
+            reclaimPolicy: Delete
+            volumeBindingMode: Immediate
+            ---
+            apiVersion: storage.k8s.io/v1
+            kind: VolumeAttributesClass
+            metadata: {name: slow}
+            driverName: csi.ashlar.io
+            parameters: {iops: "500"}
+            ---
+            apiVersion: groupsnapshot.storage.k8s.io/v1
+            kind: VolumeGroupSnapshotClass
+            metadata: {name: ashlar}
+            driver: csi.ashlar.io
+            deletionPolicy: Delete
+            """;
+
+    private static final String DELETED = "deletionTimestamp: '2026-01-01T00:00:00Z'";
+
+    private final FakeApiServer api;
+
+    @TempDir Path scratch;
+
+    ChartUpgradeIT() throws IOException {
+        api = new FakeApiServer();
     }
 
-    private static void answer(HttpExchange exchange) throws IOException {
-        try (exchange) {
-            String object = OBJECTS.get(exchange.getRequestURI().getPath());
-            if (object == null) {
-                exchange.sendResponseHeaders(404, -1);
-                return;
-            }
-            exchange.getResponseHeaders().add("Content-Type", "application/json");
-            exchange.sendResponseHeaders(200, 0);
-            exchange.getResponseBody().write(object.getBytes(UTF_8));
-        }
+    @BeforeEach
+    void requireHelm() {
+        Program.requireFile(HELM, "run ops/kubernetes-test --fetch");
+    }
+
+    @AfterEach
+    void stop() {
+        api.close();
+    }
+
+    private String[] helm(String command, String... options) throws IOException {
+        Stream<String> common =
+                Stream.of(
+                        "env",
+                        "KUBECACHEDIR=" + scratch,
+                        HELM.toString(),
+                        command,
+                        "ashlar",
+                        "kubernetes/chart",
+                        "--dry-run=server",
+                        "--disable-openapi-validation",
+                        "--take-ownership",
+                        "--qps=1000",
+                        "--kubeconfig=" + api.writeConfig(scratch),
+                        "--namespace=ashlar",
+                        "--set=mode=cluster,metadata.nodes={a},server.nodes={a,b,c,d,e}",
+                        "--set=masterKey.secretName=keys,volumeAttributesClasses.slow.iops=500");
+        return Stream.concat(common, Stream.of(options)).toArray(String[]::new);
+    }
+
+    private List<JsonNode> render(String... options) throws IOException {
+        return ChartIT.parse(Program.run(LIMIT, helm("template", options)));
+    }
+
+    private void assertRefused(String reason, String... options) throws IOException {
+        String error = Program.runToFailure(LIMIT, helm("template", options));
+        assertTrue(error.contains(reason), error);
     }
 
     @ParameterizedTest
@@ -92,47 +134,119 @@ class ChartUpgradeIT {
             delimiter = '|',
             textBlock =
                     """
-                    server.nodes={a,b,c}     | would stop several of the 5 servers
-                    metadata.nodes={a,b,c}   | the chart cannot change that number
-                    tls.secretName=tls       | tls.secretName cannot be set or cleared
-                    clusterDomain=other.test | clusterDomain cannot change
-                    masterKey.secretName=    | masterKey.secretName cannot be cleared
+                    server.nodes={a,b,c}                   | would stop several of the 5 servers
+                    metadata.nodes={a,b,c}                 | the chart cannot change that number
+                    tls.secretName=tls                     | tls.secretName cannot be set or cleared
+                    clusterDomain=other.test               | clusterDomain cannot change
+                    masterKey.secretName=                  | masterKey.secretName cannot be cleared
+                    storageClass.parameters.mirrors=2      | kubectl delete storageclass ashlar
+                    storageClass.parameters.iops=100       | 'parameters' of the StorageClass
+                    storageClass.parameters.mirrors=null   | 'parameters' of the StorageClass
+                    storageClass.fsType=xfs                | 'parameters' of the StorageClass
+                    storageClass.reclaimPolicy=Retain      | 'reclaimPolicy' of the StorageClass
+                    storageClass.volumeBindingMode=WaitForFirstConsumer | 'volumeBindingMode' of
+                    volumeAttributesClasses.slow.iops=600  | add a class with another name
+                    snapshotClass.deletionPolicy=Retain    | of the VolumeGroupSnapshotClass ashlar
                     """)
-    void aHarmfulChangeIsRefused(String change, String reason, @TempDir Path scratch)
-            throws IOException {
-        Program.requireFile(HELM, "run ops/kubernetes-test --fetch");
-        HttpServer api =
-                HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
-        api.createContext("/", ChartUpgradeIT::answer);
-        api.start();
-        try {
-            Path config = scratch.resolve("kubeconfig");
-            Files.writeString(
-                    config,
-                    """
-                    clusters: [{name: fake, cluster: {server: "http://127.0.0.1:%d"}}]
-                    contexts: [{name: fake, context: {cluster: fake}}]
-                    current-context: fake
-                    """
-                            .formatted(api.getAddress().getPort()));
-            String error =
-                    Program.runToFailure(
-                            Duration.ofMinutes(2),
-                            "env",
-                            "KUBECACHEDIR=" + scratch,
-                            HELM.toString(),
-                            "template",
-                            "kubernetes/chart",
-                            "--is-upgrade",
-                            "--dry-run=server",
-                            "--kubeconfig=" + config,
-                            "--namespace=ashlar",
-                            "--set=mode=cluster,metadata.nodes={a},server.nodes={a,b,c,d,e}",
-                            "--set=masterKey.secretName=keys",
-                            "--set=" + change);
-            assertTrue(error.contains(reason), error);
-        } finally {
-            api.stop(0);
-        }
+    void aHarmfulChangeIsRefused(String change, String reason) throws IOException {
+        api.put(RUNNING);
+        api.put(CLASSES);
+        assertRefused(reason, UPGRADE, "--set=" + change);
+    }
+
+    @Test
+    void whatKubernetesCanChangeInAClassIsAccepted() throws IOException {
+        api.put(RUNNING);
+        api.put(CLASSES);
+        List<JsonNode> objects =
+                render(
+                        UPGRADE,
+                        "--set=storageClass.default=true,storageClass.mountOptions={noatime}",
+                        "--set=volumeAttributesClasses.fast.iops=9000");
+        assertTrue(ChartIT.find(objects, "StorageClass", "ashlar").has("mountOptions"));
+    }
+
+    @Test
+    void anInstallationWaitsForTheVolumesOfTheUninstalledRelease() throws IOException {
+        putVolume(DELETED);
+        putClaim("");
+        assertRefused("is still being deleted: wait");
+        render(UPGRADE); // its daemon still uses it
+
+        putClaim(DELETED);
+        assertRefused("is still being deleted: wait", UPGRADE);
+    }
+
+    @Test
+    void anInstallationRefusesTheVolumesOfADeletedNamespace() throws IOException {
+        putVolume("");
+        assertRefused("kubectl delete pv --selector");
+    }
+
+    @Test
+    void anInstallationWaitsForThePodsOfTheUninstalledRelease() throws IOException {
+        String pod = "{apiVersion: v1, kind: Pod, metadata: {name: %s, labels: {%s}, %s}}";
+        api.put(pod.formatted("foreign", "app: web", DELETED));
+        api.put(pod.formatted("old", "app.kubernetes.io/name: ashlar", DELETED));
+        assertRefused("the pod old of an earlier release is still terminating: wait");
+    }
+
+    private void putVolume(String metadata) {
+        String digest = Sha256.hex("b:/var/lib/ashlar/server-b".getBytes(UTF_8));
+        api.put(
+                """
+                apiVersion: v1
+                kind: PersistentVolume
+                metadata: {name: ashlar-server-1-%s, %s}
+                spec: {claimRef: {uid: first}}
+                """
+                        .formatted(digest.substring(0, 8), metadata));
+    }
+
+    private void putClaim(String metadata) {
+        api.put(
+                """
+                apiVersion: v1
+                kind: PersistentVolumeClaim
+                metadata: {name: data-ashlar-server-1, uid: first, %s}
+                """
+                        .formatted(metadata));
+    }
+
+    /** The kubelet would not register a plugin whose zone differs from the node's label. */
+    @Test
+    void aNodeKeepsItsZoneLabelAndTheNotesSayHowToCorrectIt() throws IOException {
+        String topology = "--set=topology.enabled=true";
+        Stream.of("a", "c", "d", "e", "new").forEach(node -> putNode(node, ""));
+        putNode("b", "topology.csi.ashlar.io/zone: none");
+        putNode("diskless", "topology.csi.ashlar.io/zone: a");
+        List<JsonNode> stale = render(topology);
+        assertEquals(
+                ChartIT.parse(
+                                "{a.example: a, b.example: none, c.example: c, d.example: d,"
+                                        + " e.example: e, diskless.example: a}")
+                        .getFirst(),
+                ChartIT.find(stale, "ConfigMap", "ashlar-zones").get("data"));
+        String notes = Program.run(LIMIT, helm("install", topology));
+        assertTrue(
+                notes.contains("label --overwrite node b.example topology.csi.ashlar.io/zone=b\n"),
+                notes);
+        assertFalse(notes.contains("node a.example"), notes);
+
+        putNode("b", "topology.csi.ashlar.io/zone: b");
+        assertNotEquals(
+                ChartIT.find(stale, "DaemonSet", "ashlar-node"),
+                ChartIT.find(render(topology), "DaemonSet", "ashlar-node"),
+                "the plugins restart");
+    }
+
+    private void putNode(String hostname, String label) {
+        api.put(
+                """
+                apiVersion: v1
+                kind: Node
+                metadata: {name: %s.example, labels: {kubernetes.io/hostname: %s, %s}}
+                """
+                        .formatted(hostname, hostname, label));
     }
 }
