@@ -13,6 +13,7 @@ import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClassUsage;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Hold;
 import io.ashlar.metadata.model.InSyncMirror;
@@ -689,4 +690,18 @@ public sealed interface Answer {
      */
     @Internal
     record Outages(int unavailable, int unwritable) implements Answer {}
+
+    /**
+     * The restore drills of backup schedules.
+     *
+     * @param jobs their schedules, if a runner has asked
+     */
+    @Internal
+    record Drills(List<DrillRow> drills, List<JobRow> jobs) implements Answer {
+        /** Copies the lists. */
+        public Drills {
+            drills = List.copyOf(drills);
+            jobs = List.copyOf(jobs);
+        }
+    }
 }

@@ -18,6 +18,7 @@ import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceGeneration;
+import io.ashlar.metadata.model.DrillRun;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.HoldRow;
@@ -302,6 +303,16 @@ public sealed interface Command {
         /** Copies the list. */
         public SetJob {
             volumes = List.copyOf(volumes);
+        }
+
+        /**
+         * Returns the command for this schedule with restore drills at this interval, or without.
+         */
+        @Internal
+        public Command withDrills(Optional<Period> every) {
+            return every.<Command>map(period ->
+                            new SetDrilledJob(volumes, recurrence, task, atMillis, period))
+                    .orElse(this);
         }
     }
 
@@ -885,4 +896,74 @@ public sealed interface Command {
             certificates = List.copyOf(certificates);
         }
     }
+
+    /**
+     * Like {@link SetJob}, for a backup schedule with periodic restore drills. A plain {@code
+     * SetJob} turns them off.
+     */
+    @Internal
+    record SetDrilledJob(
+            List<String> volumes,
+            Recurrence recurrence,
+            BackupTask task,
+            long atMillis,
+            Period drillEvery)
+            implements Command {
+        /** Copies the list. */
+        public SetDrilledJob {
+            volumes = List.copyOf(volumes);
+        }
+
+        /** Returns the settings of the backups. */
+        public SetJob job() {
+            return new SetJob(volumes, recurrence, task, atMillis);
+        }
+    }
+
+    /**
+     * Requests a restore drill of a backup schedule, which need not have periodic ones.
+     *
+     * @param epoch the drills' epoch as the caller last read it, or 0 if there was none. A drill
+     *     that has started since then satisfies the request
+     */
+    @Internal
+    record RequestDrill(long job, long epoch) implements Command {}
+
+    /**
+     * A runner claims the next drill of a schedule. Refused with {@code CONFLICT} if another has.
+     */
+    @Internal
+    record StartDrill(DrillRun run) implements Command {}
+
+    /**
+     * Creates the temporary volume of a drill, in place of any earlier one. It has the encryption
+     * key and the device class of its source. Answered with {@code Volume}, or with {@code
+     * NO_SPACE}.
+     *
+     * @param request a random idempotency key, which becomes a part of the volume's name
+     * @param source the volume that was backed up
+     * @param bytesByExtent the bytes that the restore writes to each of the source's extents
+     */
+    @Internal
+    record CreateDrillVolume(
+            DrillRun run, UUID request, VolumeId source, long sizeBytes, List<Long> bytesByExtent)
+            implements Command {
+        /** Copies the list. */
+        public CreateDrillVolume {
+            bytesByExtent = List.copyOf(bytesByExtent);
+        }
+    }
+
+    /** Deletes the temporary volume of a drill, if it is this one. */
+    @Internal
+    record DeleteDrillVolume(DrillRun run, VolumeId volume) implements Command {}
+
+    /**
+     * Ends a drill, and deletes its temporary volume.
+     *
+     * @param failure the error message; empty if the drill has succeeded
+     * @param damaged whether the cause is a damaged or missing backup
+     */
+    @Internal
+    record EndDrill(DrillRun run, String failure, boolean damaged) implements Command {}
 }

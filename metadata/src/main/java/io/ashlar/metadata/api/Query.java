@@ -400,4 +400,24 @@ public sealed interface Query {
     /** Asks how many volumes cannot be read or written. The answer is {@link Answer.Outages}. */
     @Internal
     record CountOutages() implements Query {}
+
+    /**
+     * Lists the restore drills of backup schedules. The answer is {@link Answer.Drills}.
+     *
+     * @param jobs the ids of the schedules; empty for all
+     */
+    @Internal
+    record ListDrills(List<Long> jobs) implements Query {
+        /** Copies the list. */
+        public ListDrills {
+            jobs = List.copyOf(jobs);
+        }
+    }
+
+    /**
+     * Asks for the drill that a runner is running, or else for one that it may claim. The answer is
+     * {@link Answer.Drills}, with at most one drill and its schedule.
+     */
+    @Internal
+    record NextDrill(long runner) implements Query {}
 }

@@ -7,6 +7,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.apply.Renumbering;
+import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.LeaseBasis;
@@ -14,6 +15,7 @@ import io.ashlar.metadata.event.MemberEvent;
 import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
+import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.Holder;
@@ -33,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Maintains the cluster's history, which operators see with {@code ashlar events}. It applies each
@@ -89,7 +92,9 @@ public final class Chronicle {
         Supplier<List<NewsRow>> news = chronicle.watch(event);
         Outcome outcome = Applier.apply(tables, event);
         if (outcome instanceof Outcome.Applied) {
-            news.get().forEach(chronicle::write);
+            news.get().stream()
+                    .filter(row -> !DrillVolume.isName(row.volume()))
+                    .forEach(chronicle::write);
         }
         return outcome;
     }
@@ -136,11 +141,15 @@ public final class Chronicle {
             case Event.JobRemoved e -> JobClusterEvents.watch(tables, e.job(), atMillis);
             case Event.JobNotStarted e -> JobClusterEvents.watch(tables, e.job(), atMillis);
             case Event.JobEnded e -> JobClusterEvents.watch(tables, e.job(), atMillis);
-            case Event.RunnerRemoved e ->
-                    tables.runners()
-                            .get(e.runner())
-                            .map(runner -> JobClusterEvents.watch(tables, runner.job(), atMillis))
-                            .orElse(NOTHING);
+            case Event.RunnerRemoved e -> runnerRemoved(e);
+            case Event.DrilledJobSet e -> JobClusterEvents.watch(tables, e.job().id(), atMillis);
+            case Event.DrillEnded e ->
+                    DrillClusterEvents.watch(tables, DrillRule.running(tables, e.run()), atMillis);
+            case Event.DrillRequested _,
+                    Event.DrillStarted _,
+                    Event.DrillVolumeCreated _,
+                    Event.DrillVolumeDeleted _ ->
+                    NOTHING;
             case Event.JobRequested _ -> NOTHING;
             case Event.JobStarted _ -> NOTHING;
             case Event.BackupRecorded _ -> NOTHING;
@@ -228,6 +237,17 @@ public final class Chronicle {
 
     private Supplier<List<NewsRow>> server(NewsKind kind, ServerId server) {
         return () -> List.of(row(kind, "", server.name(), "", 0, ""));
+    }
+
+    private Supplier<List<NewsRow>> runnerRemoved(Event.RunnerRemoved e) {
+        Supplier<List<NewsRow>> backup =
+                tables.runners()
+                        .get(e.runner())
+                        .map(runner -> JobClusterEvents.watch(tables, runner.job(), atMillis))
+                        .orElse(NOTHING);
+        Supplier<List<NewsRow>> drill =
+                DrillClusterEvents.watch(tables, DrillRule.ofRunner(tables, e.runner()), atMillis);
+        return () -> Stream.concat(backup.get().stream(), drill.get().stream()).toList();
     }
 
     private Supplier<List<NewsRow>> maintenance(Event.MaintenanceChanged e) {

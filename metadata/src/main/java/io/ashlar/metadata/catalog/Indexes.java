@@ -8,6 +8,7 @@ import io.ashlar.metadata.catalog.rules.FlattenRule;
 import io.ashlar.metadata.catalog.rules.KeyHolders;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.DeviceMirror;
+import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ServerVolume;
@@ -91,7 +92,9 @@ public final class Indexes {
         count(before, after);
         HostIndex.volume(tables, before, after);
         indexFormerNames(before, after);
-        countKeys(before.flatMap(KeyHolders::needed), after.flatMap(KeyHolders::needed));
+        countKeys(
+                ofUser(before).flatMap(KeyHolders::needed),
+                ofUser(after).flatMap(KeyHolders::needed));
         replace(
                 tables.held(),
                 before.flatMap(Indexes::holderKey),
@@ -189,7 +192,11 @@ public final class Indexes {
     }
 
     private static int counted(Optional<VolumeRow> volume) {
-        return volume.filter(row -> !row.deleted()).isPresent() ? 1 : 0;
+        return ofUser(volume).filter(row -> !row.deleted()).isPresent() ? 1 : 0;
+    }
+
+    private static Optional<VolumeRow> ofUser(Optional<VolumeRow> volume) {
+        return volume.filter(row -> !DrillVolume.isName(row.name()));
     }
 
     /** Updates the indexes after an extent's row changed. */

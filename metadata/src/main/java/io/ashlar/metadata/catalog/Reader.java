@@ -10,6 +10,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.balance.BalanceStatus;
 import io.ashlar.metadata.catalog.health.Health;
 import io.ashlar.metadata.catalog.query.CoordinatorWork;
+import io.ashlar.metadata.catalog.query.DrillLists;
 import io.ashlar.metadata.catalog.query.JobLists;
 import io.ashlar.metadata.catalog.query.LargestUsers;
 import io.ashlar.metadata.catalog.query.MaintenanceProgress;
@@ -22,6 +23,7 @@ import io.ashlar.metadata.catalog.query.SubsystemLists;
 import io.ashlar.metadata.catalog.query.UsageLists;
 import io.ashlar.metadata.catalog.query.VolumeLists;
 import io.ashlar.metadata.catalog.rules.CopyBudgetRule;
+import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.catalog.rules.HoldRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.RewriteRule;
@@ -95,6 +97,8 @@ public final class Reader {
             case Query.ListSchedules() -> new Answer.Schedules(tables.schedules().rows());
             case Query.ShowBalance q -> BalanceStatus.answer(tables, group.view(), q);
             case Query.ListJobs q -> JobLists.answer(tables, group.view(), q);
+            case Query.ListDrills q -> DrillLists.answer(tables, q);
+            case Query.NextDrill q -> DrillLists.answer(tables, q, group.clockMillis());
             case Query.RunnerHeartbeat q -> JobLists.answer(tables, group.view(), q);
             case Query.ListServers q -> servers(tables, group, q.details());
             case Query.ShowSpace q -> ServerSpace.answer(tables, group.view(), q.server());
@@ -144,10 +148,14 @@ public final class Reader {
 
     private static Answer volume(TablesView tables, Query.ShowVolume q) {
         try {
-            Optional<VolumeId> renamed =
-                    q.former() ? tables.formerNames().get(q.name()) : Optional.empty();
-            if (renamed.isPresent()) {
-                return new Answer.Volume(Views.volume(tables, renamed.get()).orElseThrow());
+            Optional<VolumeId> export =
+                    q.former()
+                            ? tables.formerNames()
+                                    .get(q.name())
+                                    .or(() -> DrillRule.volume(tables, q.name()))
+                            : Optional.empty();
+            if (export.isPresent()) {
+                return new Answer.Volume(Views.volume(tables, export.get()).orElseThrow());
             }
             VolumeRow row =
                     q.retained()

@@ -4,6 +4,7 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.rules.Availability;
+import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.VolumeExtent;
@@ -32,7 +33,7 @@ public record Shortage(int extents, int moving, Set<VolumeId> degraded, Set<Volu
      * @param missing the devices whose mirrors are unreachable
      */
     public static Shortage of(TablesView tables, Set<DeviceId> missing) {
-        Count count = new Count();
+        Count count = new Count(DrillRule.volumes(tables));
         Set<ExtentId> unsettled = new HashSet<>();
         tables.unsettled()
                 .scan((id, volume) -> {
@@ -67,6 +68,13 @@ public record Shortage(int extents, int moving, Set<VolumeId> degraded, Set<Volu
         final Set<VolumeId> degraded = new HashSet<>();
         final Set<VolumeId> unavailable = new HashSet<>();
 
+        /** The temporary volumes of drills, whose loss harms no user. */
+        private final Set<VolumeId> ignored;
+
+        Count(Set<VolumeId> ignored) {
+            this.ignored = ignored;
+        }
+
         void check(TablesView tables, VolumeRow volume, ExtentRow row, Set<DeviceId> missing) {
             int available = Availability.copies(tables, row, missing);
             int wanted = volume.policy().mirrors();
@@ -75,6 +83,9 @@ public record Shortage(int extents, int moving, Set<VolumeId> degraded, Set<Volu
         }
 
         void add(VolumeId volume, int available, int wanted) {
+            if (ignored.contains(volume)) {
+                return;
+            }
             if (available < wanted) {
                 extents++;
                 degraded.add(volume);

@@ -5,10 +5,12 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.catalog.rules.JobRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
@@ -19,6 +21,7 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Table;
 import io.ashlar.metadata.table.Tables;
 import io.ashlar.metadata.table.TablesView;
@@ -55,6 +58,7 @@ public final class TableCopy {
         tables.jobs().scan((_, row) -> to.accept(new TableRow.Job(row)));
         tables.runners().scan((_, row) -> to.accept(new TableRow.Runner(row)));
         tables.backups().scan((_, row) -> to.accept(new TableRow.Backup(row)));
+        tables.table(Schema.DRILLS).scan((_, row) -> to.accept(new TableRow.Drill(row)));
         tables.rewrites().scan((_, row) -> to.accept(new TableRow.Rewrite(row)));
         tables.requests().scan((id, made) -> to.accept(new TableRow.Request(id, made)));
     }
@@ -77,6 +81,7 @@ public final class TableCopy {
             case TableRow.Job(var r) -> add("job", tables.jobs(), r.id(), r);
             case TableRow.Runner(var r) -> add("runner", tables.runners(), r.id(), r);
             case TableRow.Backup(var r) -> add("backup", tables.backups(), r.volume(), r);
+            case TableRow.Drill(var r) -> add("drill", tables.table(Schema.DRILLS), r.job(), r);
             case TableRow.Rewrite(var r) -> add("rewrite", tables.rewrites(), r.volume(), r);
             case TableRow.Request(var id, var made) -> add("request", tables.requests(), id, made);
         }
@@ -119,6 +124,7 @@ public final class TableCopy {
                                         "volume "
                                                 + volume
                                                 + " is missing, or is not published to its rewrite"));
+        tables.table(Schema.DRILLS).scan((_, drill) -> check(tables, drill));
         checkFormerNames(tables);
         Indexes.rebuild(tables);
     }
@@ -166,6 +172,23 @@ public final class TableCopy {
                 () -> "the runner of job " + job.id() + " is missing, or has another job");
     }
 
+    private static void check(Tables tables, DrillRow drill) {
+        check(
+                tables.jobs().get(drill.job()).isPresent()
+                        && drill.run().stream()
+                                .allMatch(run -> tables.runners().get(run.runner()).isPresent()),
+                () -> "the job or the runner of drill " + drill.job() + " is missing");
+        check(
+                drill.volume().stream()
+                        .allMatch(volume ->
+                                drill.state().running()
+                                        && DrillRule.isTemporary(tables, volume.id())),
+                () ->
+                        "the volume of drill "
+                                + drill.job()
+                                + " is missing, or is not a temporary one");
+    }
+
     private static void check(Tables tables, RunnerRow runner) {
         check(
                 runner.job() == 0
@@ -207,7 +230,7 @@ public final class TableCopy {
                                     + volume.id()
                                     + " is missing, or belongs to another volume");
         }
-        if (Views.hasName(tables, volume)) {
+        if (Views.hasName(tables, volume) && DrillRule.volume(tables, volume.name()).isEmpty()) {
             add("the name", tables.names(), volume.name(), volume.id());
         }
     }

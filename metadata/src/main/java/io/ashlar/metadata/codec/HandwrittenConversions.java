@@ -3,6 +3,7 @@ package io.ashlar.metadata.codec;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DeviceRow;
@@ -152,6 +153,14 @@ final class HandwrittenConversions {
                             Rows.ScheduleRow.class,
                             RowCodec::encode,
                             RowCodec::decode));
+        }
+        if (type == BackupTask.class) {
+            return Optional.of(
+                    Conversion.of(
+                            BackupTask.class,
+                            Rows.BackupTask.class,
+                            JobCodec::encode,
+                            JobCodec::decode));
         }
         if (type == JobRow.class) {
             return Optional.of(

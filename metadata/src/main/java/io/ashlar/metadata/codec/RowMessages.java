@@ -7,6 +7,7 @@ import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.proto.Rows;
+import io.ashlar.metadata.proto.internal.DrillRows;
 import io.ashlar.metadata.proto.internal.Rewrites;
 import io.ashlar.metadata.proto.internal.Warnings;
 import java.util.List;
@@ -20,7 +21,8 @@ public final class RowMessages {
     private record Codec(Parser<? extends MessageLite> parser, Conversion conversion) {}
 
     /** The outer classes of the {@code .proto} files that have rows. */
-    private static final List<Class<?>> FILES = List.of(Rows.class, Rewrites.class, Warnings.class);
+    private static final List<Class<?>> FILES =
+            List.of(Rows.class, Rewrites.class, Warnings.class, DrillRows.class);
 
     private static final Map<Class<?>, Codec> CODECS = new ConcurrentHashMap<>();
 

@@ -2,6 +2,7 @@ package io.ashlar.metadata.event;
 
 import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
+import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
@@ -18,6 +19,7 @@ import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
+import io.ashlar.metadata.model.DrillRun;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.ExtentRow;
@@ -69,7 +71,7 @@ public sealed interface Event {
     /**
      * The highest feature level that this version can apply, for events and for {@link Stamped}.
      */
-    int LEVEL = 10;
+    int LEVEL = 11;
 
     // The following constants are released. New code uses Feature.
 
@@ -974,4 +976,74 @@ public sealed interface Event {
             return Feature.CERTIFICATES.peerLevel();
         }
     }
+
+    /** Like {@link JobSet}, for a job with periodic restore drills. */
+    @Internal
+    record DrilledJobSet(Counters expected, JobRow job, Period drillEvery, long atMillis)
+            implements Event {
+        @Override
+        public Optional<Counters> numberedFrom() {
+            return Optional.of(expected);
+        }
+
+        @Override
+        public int level() {
+            return Feature.RESTORE_DRILLS.peerLevel();
+        }
+    }
+
+    /** A drill was requested. Precondition: the job exists, and its drills are in {@code epoch}. */
+    @Internal
+    record DrillRequested(long job, long epoch, long atMillis) implements Event {
+        @Override
+        public int level() {
+            return Feature.RESTORE_DRILLS.peerLevel();
+        }
+    }
+
+    /**
+     * A drill started. Precondition: the previous one has ended, and the runner is registered and
+     * has no other.
+     */
+    @Internal
+    record DrillStarted(DrillRun run, long atMillis) implements Event {
+        @Override
+        public int level() {
+            return Feature.RESTORE_DRILLS.peerLevel();
+        }
+    }
+
+    /**
+     * A drill got a temporary volume. Precondition: the drill runs, and the id counters are {@code
+     * expected}. The event is never renumbered, so two drills cannot be granted the same space.
+     *
+     * @param reserved for each extent, the bytes that the restore writes
+     */
+    @Internal
+    record DrillVolumeCreated(
+            DrillRun run,
+            Counters expected,
+            VolumeRow volume,
+            List<ExtentRow> extents,
+            List<LocationRow> locations,
+            List<Long> reserved)
+            implements Event {
+        /** Copies the lists. */
+        public DrillVolumeCreated {
+            extents = List.copyOf(extents);
+            locations = List.copyOf(locations);
+            reserved = List.copyOf(reserved);
+        }
+    }
+
+    /**
+     * A drill's temporary volume was deleted. Precondition: the drill runs, and has this volume.
+     */
+    @Internal
+    record DrillVolumeDeleted(DrillRun run, VolumeId volume) implements Event {}
+
+    /** A drill ended, and its temporary volume was deleted. Precondition: it runs. */
+    @Internal
+    record DrillEnded(DrillRun run, String failure, boolean damaged, long atMillis)
+            implements Event {}
 }

@@ -62,7 +62,9 @@ public enum Feature {
     /** Quotas on stored bytes and snapshots. */
     STORAGE_QUOTAS(10, 0),
     /** Records of certificates that expire soon. */
-    CERTIFICATES(10, 0);
+    CERTIFICATES(10, 0),
+    /** Restore drills of backup schedules. */
+    RESTORE_DRILLS(11, 0);
 
     private final int peerLevel;
     private final int serverLevel;

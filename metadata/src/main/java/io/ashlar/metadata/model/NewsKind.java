@@ -1,5 +1,7 @@
 package io.ashlar.metadata.model;
 
+import io.ashlar.common.api.Internal;
+
 /** The kind of a cluster event. Each constant lists the {@link NewsRow} fields that it uses. */
 public enum NewsKind {
     /** A volume was created. Fields: volume, count (its size in bytes). */
@@ -130,7 +132,16 @@ public enum NewsKind {
      * A revert, restore or import ended. Fields: volume, other (finished, undone or abandoned),
      * text (its description).
      */
-    REWRITE_ENDED;
+    REWRITE_ENDED,
+    /**
+     * A restore drill succeeded. Fields: volume (its schedule's first volume), count (the number of
+     * volumes), other (the runner), text (the store).
+     */
+    @Internal
+    DRILL_SUCCEEDED,
+    /** A restore drill failed. Fields: as for {@link #DRILL_SUCCEEDED}, but text is the error. */
+    @Internal
+    DRILL_FAILED;
 
     /** Whether the field "other" has the name of the token that made the change, if one did. */
     public boolean namesToken() {

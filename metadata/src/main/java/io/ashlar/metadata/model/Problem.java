@@ -61,6 +61,9 @@ public record Problem(String kind, String subject, String message) {
     /** The scheduled backup of a volume has failed, or is overdue. */
     public static final String BACKUP = "backup";
 
+    /** The restore drill of a volume's backup schedule has failed, or is overdue. */
+    @Internal public static final String DRILL = "drill";
+
     /** Backups are scheduled, and no runner is alive. */
     public static final String NO_RUNNER = "no-runner";
 

@@ -44,6 +44,10 @@ public sealed interface TableRow {
     /** A row of the backups table. */
     record Backup(BackupRow row) implements TableRow {}
 
+    /** A row of the drills table. */
+    @Internal
+    record Drill(DrillRow row) implements TableRow {}
+
     /** A row of the rewrites table. */
     @Internal
     record Rewrite(RewriteRow row) implements TableRow {}

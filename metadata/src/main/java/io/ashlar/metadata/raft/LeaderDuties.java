@@ -9,6 +9,7 @@ import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Balancer;
 import io.ashlar.metadata.catalog.CopyWatch;
+import io.ashlar.metadata.catalog.DrillSpace;
 import io.ashlar.metadata.catalog.GroupState;
 import io.ashlar.metadata.catalog.Handovers;
 import io.ashlar.metadata.catalog.JobScheduler;
@@ -483,6 +484,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             due.addAll(balancer.due(view, group(0), now));
             due.addAll(schedules.due(view, observed.reports(), System.currentTimeMillis(), now));
             due.addAll(jobs.due(view, observed.nowMillis(), now));
+            due.addAll(DrillSpace.due(view, observed.reports()));
             due.addAll(MaintenanceExpiry.due(view, observed.nowMillis()));
             due.addAll(slowDevices.due(view, now));
             problemLogger.poll(() -> Reader.problems(view, observed), System::nanoTime);

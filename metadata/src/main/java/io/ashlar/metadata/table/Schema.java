@@ -11,6 +11,7 @@ import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.CertificateRow;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.EndedSnapshot;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.HoldRow;
@@ -372,6 +373,14 @@ public final class Schema {
     /** Maps a master key, as {@code NAME:FINGERPRINT}, to the number of volumes that need it. */
     public static final TableSpec<String, Long> KEY_USE =
             declare("key_use", KeyFormat.TEXT, KeyFormat.NUMBER.layout(), StorageFormat.ORIGINAL);
+
+    /** Maps the id of a backup schedule to its restore drills. */
+    public static final TableSpec<Long, DrillRow> DRILLS =
+            declare(
+                    "drills",
+                    KeyFormat.NUMBER,
+                    message(DrillRow.class),
+                    StorageFormat.SCHEDULE_OPTIONS);
 
     private Schema() {}
 

@@ -25,7 +25,9 @@ public enum StorageFormat {
     /** Rewrites or holds, which earlier releases would not honour. */
     REWRITES(5),
     /** Quotas on stored bytes and snapshots, which earlier releases would not enforce. */
-    STORAGE_QUOTAS(6);
+    STORAGE_QUOTAS(6),
+    /** Restore drills or schedules by label, which earlier releases would not run. */
+    SCHEDULE_OPTIONS(7);
 
     private final int number;
 

@@ -12,6 +12,7 @@ import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import java.util.List;
 import java.util.UUID;
 
@@ -24,6 +25,7 @@ enum LongOperation {
     KILLED_REVERT(PairWorkers.Work.REWRITE, PairStorage.WORK),
     MANUAL_BACKUP(PairWorkers.Work.BACKUP, 0),
     SCHEDULED_BACKUP(PairWorkers.Work.BACKUP, 0),
+    DRILL(PairWorkers.Work.DRILL, PairStorage.WORK),
     FLATTEN(PairWorkers.Work.FLATTEN, PairStorage.WORK),
     MOVE(PairWorkers.Work.COPY, PairStorage.WORK / 2),
     DEVICE_DRAIN(PairWorkers.Work.COPY, 3 * PairStorage.WORK / 2),
@@ -71,6 +73,9 @@ enum LongOperation {
         if (this == REPAIR) {
             c.stopped.add(server(2));
         }
+        if (this == DRILL) {
+            return c.workers.startDrill(bytes);
+        }
         return c.succeeds(
                 switch (this) {
                     case REVERT, RESTORE, IMPORT, KILLED_REVERT ->
@@ -80,6 +85,7 @@ enum LongOperation {
                                     new HoldRow(ID, c.source.key(), "a backup", 0), false);
                     case SCHEDULED_BACKUP ->
                             new Command.StartJob(c.job, 0, PairCluster.RUNNER, c.millis);
+                    case DRILL -> throw new AssertionError("it takes several commands");
                     case FLATTEN -> new Command.FlattenVolume(c.db);
                     case MOVE -> move(c, List.of(device(3)));
                     case DEVICE_DRAIN -> new Command.DrainDevice(server(2), device(2), true);
@@ -97,6 +103,7 @@ enum LongOperation {
         return switch (work) {
             case REWRITE -> c.storage.content(c.db).equals(PairStorage.MIXED);
             case BACKUP -> !c.workers.halfRead.isEmpty();
+            case DRILL -> !c.workers.halfRestored.isEmpty();
             case FLATTEN -> c.storage.inherited(c.db) < PairStorage.WORK;
             case COPY ->
                     c.mirrorOn(c.db, 3).filter(mirror -> c.storage.stored(mirror) > 0).isPresent();
@@ -112,7 +119,9 @@ enum LongOperation {
         }
     }
 
-    /** Lets it continue. It undoes a killed rewrite, and repeats a move that was cancelled. */
+    /**
+     * Lets it continue. It undoes a killed rewrite, and repeats a cancelled move or a failed drill.
+     */
     void resume(PairCluster c) {
         c.workers.paused.clear();
         if (c.tables
@@ -123,6 +132,14 @@ enum LongOperation {
             UUID attempt = c.newId();
             c.workers.undoing.add(attempt);
             c.accepted(startRewrite(c.volume(c.db), attempt, source(c), false));
+        }
+        if (this == DRILL
+                && c.tables
+                        .table(Schema.DRILLS)
+                        .get(c.job)
+                        .filter(row -> !row.state().running() && row.state().failures() > 0)
+                        .isPresent()) {
+            c.workers.startDrill(bytes);
         }
         if (this == MOVE
                 && c.isSettled()
@@ -151,6 +168,12 @@ enum LongOperation {
                             .anyMatch(row -> row.snapshot().equals(c.source.id()));
             case SCHEDULED_BACKUP ->
                     c.workers.backups.stream().anyMatch(row -> row.snapshot().value() > c.job);
+            case DRILL ->
+                    c.tables
+                            .table(Schema.DRILLS)
+                            .get(c.job)
+                            .filter(row -> row.state().succeededMillis() != 0)
+                            .isPresent();
             case FLATTEN -> c.volume(c.db).origin().isEmpty();
             case MOVE, DEVICE_DRAIN, SERVER_DRAIN, REPAIR -> c.mirrorOn(c.db, 2).isEmpty();
         };
@@ -175,8 +198,10 @@ enum LongOperation {
             case Command.DeleteSnapshot _, Command.RemoveSchedule _ ->
                     this == MANUAL_BACKUP && earlier;
             case Command.ReleaseHold _ -> this == MANUAL_BACKUP;
-            case Command.RemoveJob _, Command.EndJob _, Command.RemoveRunner _ ->
-                    this == SCHEDULED_BACKUP;
+            case Command.RemoveJob _, Command.RemoveRunner _ ->
+                    this == SCHEDULED_BACKUP || this == DRILL;
+            case Command.EndJob _ -> this == SCHEDULED_BACKUP;
+            case Command.SetJob _ -> this == DRILL; // it turns drills off
             case Command.DrainDevice c -> this == DEVICE_DRAIN && !c.draining();
             case Command.DrainServer c -> this == SERVER_DRAIN && !c.draining();
             default -> false;

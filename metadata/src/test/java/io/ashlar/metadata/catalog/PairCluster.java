@@ -15,6 +15,7 @@ import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.ClusterSettings;
+import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.Quota;
@@ -311,6 +312,7 @@ final class PairCluster {
         return tables.rewrites().rows().isEmpty()
                 && tables.holds().rows().isEmpty()
                 && tables.planned().rows().isEmpty()
+                && tables.volumes().rows().stream().noneMatch(row -> DrillVolume.isName(row.name()))
                 && tables.jobs().rows().stream().noneMatch(row -> row.state().running())
                 && tables.volumes().rows().stream().allMatch(this::isSettled);
     }

@@ -14,6 +14,9 @@ import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.DeviceClass;
+import io.ashlar.metadata.model.DrillRow;
+import io.ashlar.metadata.model.DrillRun;
+import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.FlushedPosition;
@@ -36,6 +39,7 @@ import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.UnlistedMirror;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,6 +73,7 @@ final class PairCommands {
             cluster.snapshots(id).forEach(row -> all.onSnapshot(volume, row));
         }
         all.onSchedules();
+        all.onDrills();
         all.onMirrors();
         all.onServer(2);
         all.onServer(3);
@@ -205,6 +210,25 @@ final class PairCommands {
                         List.of(new CertificateExpiry("/cert.pem", false, now))),
                 new Command.ReleaseHold(ID));
         cluster.tables.holds().rows().forEach(row -> add(new Command.ReleaseHold(row.id())));
+    }
+
+    private void onDrills() {
+        Optional<DrillRow> drill = cluster.tables.table(Schema.DRILLS).get(cluster.job);
+        long epoch = drill.map(row -> row.state().epoch()).orElse(0L);
+        DrillRun run = new DrillRun(cluster.job, epoch, PairCluster.RUNNER);
+        VolumeId volume = drill.flatMap(DrillRow::volume).map(DrillVolume::id).orElse(cluster.db);
+        add(
+                new Command.SetDrilledJob(
+                        List.of("db"),
+                        new Recurrence(PairCluster.HOURLY, 0),
+                        PairCluster.TASK,
+                        cluster.millis,
+                        new Period(7200)),
+                new Command.RequestDrill(cluster.job, epoch),
+                new Command.StartDrill(new DrillRun(cluster.job, epoch + 1, PairCluster.RUNNER)),
+                new Command.CreateDrillVolume(run, ID, cluster.db, PairCluster.MIB, List.of(0L)),
+                new Command.DeleteDrillVolume(run, volume),
+                new Command.EndDrill(run, "the store is gone", false));
     }
 
     private void onMirrors() {

@@ -9,9 +9,13 @@ import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.FlattenRule;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.model.BackupRow;
+import io.ashlar.metadata.model.DrillRow;
+import io.ashlar.metadata.model.DrillRun;
+import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
@@ -20,6 +24,7 @@ import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.SpaceDemand;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -40,7 +45,8 @@ final class PairWorkers {
         REWRITE,
         BACKUP,
         FLATTEN,
-        COPY
+        COPY,
+        DRILL
     }
 
     /** The work on volume db that makes no progress, although its owner is alive. */
@@ -57,6 +63,9 @@ final class PairWorkers {
 
     /** The snapshots of which a backup has read one half. */
     final Set<SnapshotKey> halfRead = new HashSet<>();
+
+    /** The temporary volumes to which a drill has restored one half. */
+    final Set<VolumeId> halfRestored = new HashSet<>();
 
     /** The completed backups. */
     final List<BackupRow> backups = new ArrayList<>();
@@ -111,6 +120,7 @@ final class PairWorkers {
         liveRewrites().forEach(this::rewrite);
         tables.holds().rows().forEach(this::backUp);
         tables.jobs().rows().stream().filter(row -> row.state().running()).forEach(this::run);
+        tables.table(Schema.DRILLS).get(cluster.job).ifPresent(this::drill);
         for (VolumeRow row : tables.volumes().rows()) {
             tables.volumes().get(row.id()).ifPresent(this::coordinate);
         }
@@ -205,6 +215,47 @@ final class PairWorkers {
             cluster.accepted(new Command.EndJob(job.id(), epoch, false, "its snapshot is gone"));
         } else if (snapshot.get().taken() && backUp(snapshot.get(), job.id(), epoch)) {
             cluster.accepted(new Command.EndJob(job.id(), epoch, true, ""));
+        }
+    }
+
+    /**
+     * Starts a drill of volume db that restores this much, and returns whether it has its volume.
+     */
+    boolean startDrill(long bytes) {
+        cluster.submit(
+                new Command.SetDrilledJob(
+                        List.of("db"),
+                        new Recurrence(PairCluster.HOURLY, 0),
+                        PairCluster.TASK,
+                        cluster.millis,
+                        PairCluster.HOURLY));
+        long epoch = tables.table(Schema.DRILLS).get(cluster.job).orElseThrow().state().epoch();
+        DrillRun run = new DrillRun(cluster.job, epoch + 1, PairCluster.RUNNER);
+        return cluster.succeeds(new Command.StartDrill(run))
+                && cluster.succeeds(
+                        new Command.CreateDrillVolume(
+                                run,
+                                cluster.newId(),
+                                cluster.db,
+                                512 * PairCluster.MIB,
+                                List.of(bytes)));
+    }
+
+    /** Restores half of a drill's data. The drill fails if its volume cannot be written. */
+    private void drill(DrillRow row) {
+        if (row.run().isEmpty() || !runs(Work.DRILL, cluster.db)) {
+            return;
+        }
+        Optional<DrillVolume> volume =
+                row.volume()
+                        .filter(made ->
+                                cluster.extent(made.id()).current().stream()
+                                        .anyMatch(this::online));
+        if (volume.isEmpty()
+                || !storage.write(volume.get().id(), volume.get().reserved().getFirst() / 2)) {
+            cluster.accepted(new Command.EndDrill(row.run().get(), "it cannot write", false));
+        } else if (!halfRestored.add(volume.get().id())) {
+            cluster.accepted(new Command.EndDrill(row.run().get(), "", false));
         }
     }
 

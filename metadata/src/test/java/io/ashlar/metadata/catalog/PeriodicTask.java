@@ -17,6 +17,7 @@ enum PeriodicTask {
     BALANCER(Balancer.class),
     SCHEDULES(Schedules.class),
     JOBS(JobScheduler.class),
+    DRILL_SPACE(DrillSpace.class),
     MAINTENANCE(MaintenanceExpiry.class),
     SLOW_DEVICES(SlowDevices.class);
 
@@ -38,6 +39,7 @@ enum PeriodicTask {
                             c.schedules.due(
                                     c.tables, c.group().observed().reports(), c.millis, c.nanos);
                     case JOBS -> c.jobs.due(c.tables, c.millis, c.nanos);
+                    case DRILL_SPACE -> DrillSpace.due(c.tables, c.group().observed().reports());
                     case MAINTENANCE -> MaintenanceExpiry.due(c.tables, c.millis);
                     case SLOW_DEVICES -> c.slowDevices.due(c.tables, c.nanos);
                 };
@@ -74,6 +76,10 @@ enum PeriodicTask {
                 c.millis += Duration.ofHours(1).toMillis();
             }
             case JOBS -> c.runnerBusy = false;
+            case DRILL_SPACE -> {
+                c.workers.startDrill(PairCluster.MIB);
+                c.storage.leaveFree(PairStorage.CAPACITY / 20);
+            }
             case MAINTENANCE -> {
                 c.submit(
                         new Command.EnterMaintenance(

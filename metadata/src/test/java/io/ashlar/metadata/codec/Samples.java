@@ -37,6 +37,9 @@ import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
+import io.ashlar.metadata.model.DrillRow;
+import io.ashlar.metadata.model.DrillRun;
+import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.EndedSnapshot;
 import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentCut;
@@ -299,6 +302,15 @@ public final class Samples {
                     new Recurrence(new Period(3600), 9000),
                     new BackupTask("s3://bucket/a", "/etc/key", new BackupTask.Keep(1, 2, 3, 4, 5)),
                     new JobState(6, 7, "runner-1", true, AT - 2, AT, AT - 1, 8, "full"));
+    private static final DrillRun DRILL_RUN = new DrillRun(310, 4, 7);
+    private static final DrillRow DRILL =
+            new DrillRow(
+                    310,
+                    Optional.of(new Period(604_800)),
+                    new JobState(4, 7, "runner-1", true, 1, 2, 3, 1, "no key"),
+                    AT,
+                    "a pack is missing",
+                    Optional.of(new DrillVolume(VOLUME, List.of(4096L, 0L))));
     private static final RunnerRow RUNNER = new RunnerRow(7, "runner-1", 310);
     private static final BackupRow BACKUP =
             new BackupRow(VOLUME, SNAPSHOT, AT, "/backups", "night");
@@ -502,7 +514,19 @@ public final class Samples {
                         NumberedSubsystems.with(new Publications(2, List.of()), "nqn.host", true)),
                 new Event.TokenCreated(TOKEN.withStorage(STORAGE)),
                 new Event.CertificatesReported(
-                        CERTIFICATES, List.of(new DaemonName(DaemonName.Kind.API, "a:1"))));
+                        CERTIFICATES, List.of(new DaemonName(DaemonName.Kind.API, "a:1"))),
+                new Event.DrilledJobSet(new Counters(310, 2, 3), JOB, new Period(604_800), AT),
+                new Event.DrillRequested(310, 3, AT),
+                new Event.DrillStarted(DRILL_RUN, AT),
+                new Event.DrillVolumeCreated(
+                        DRILL_RUN,
+                        new Counters(300, 301, 302),
+                        VOLUME_ROW,
+                        List.of(EXTENT_ROW),
+                        List.of(LOCATION_ROW),
+                        List.of(4096L)),
+                new Event.DrillVolumeDeleted(DRILL_RUN, VOLUME),
+                new Event.DrillEnded(DRILL_RUN, "a pack is missing", true, AT));
     }
 
     static List<Command> commands() {
@@ -632,7 +656,15 @@ public final class Samples {
                         STORAGE),
                 new Command.ReportCertificates(CERTIFICATES.daemon(), CERTIFICATES.certificates()),
                 new Command.ResumeInSync(
-                        new Command.OverrideInSync(EXTENT, 3, MIRROR, "op", "power cut", 5)));
+                        new Command.OverrideInSync(EXTENT, 3, MIRROR, "op", "power cut", 5)),
+                new Command.SetDrilledJob(
+                        List.of("db"), JOB.recurrence(), JOB.task(), AT, new Period(604_800)),
+                new Command.RequestDrill(310, 3),
+                new Command.StartDrill(DRILL_RUN),
+                new Command.CreateDrillVolume(
+                        DRILL_RUN, UUID_1, VOLUME, 1L << 33, List.of(4096L, 0L)),
+                new Command.DeleteDrillVolume(DRILL_RUN, VOLUME),
+                new Command.EndDrill(DRILL_RUN, "a pack is missing", true));
     }
 
     private static final ServerReport REPORT =
@@ -769,7 +801,9 @@ public final class Samples {
                                                 new DeviceChecks(
                                                         List.of(DEVICE),
                                                         List.of(DEVICE),
-                                                        List.of(new MirrorId(7))))))));
+                                                        List.of(new MirrorId(7))))))),
+                new Ask.Of(new Query.ListDrills(List.of(310L))),
+                new Ask.Of(new Query.NextDrill(7)));
     }
 
     static List<Reply> replies() {
@@ -1163,7 +1197,12 @@ public final class Samples {
                                                                 0,
                                                                 FailureTolerance.Limit.KEY,
                                                                 List.of(SERVER),
-                                                                1)))))));
+                                                                1)))))),
+                new Reply.Answered(
+                        new Answer.Drills(
+                                List.of(DRILL, DrillRow.created(311, Optional.empty(), AT)),
+                                List.of(JOB))),
+                new Reply.Answered(new Answer.TablePart(List.of(new TableRow.Drill(DRILL)), true)));
     }
 
     /** Puts one row into every table. */
@@ -1190,6 +1229,7 @@ public final class Samples {
         tables.schedules().put(SCHEDULE_ROW.id(), SCHEDULE_ROW);
         tables.jobs().put(JOB.id(), JOB);
         tables.runners().put(RUNNER.id(), RUNNER);
+        tables.table(Schema.DRILLS).put(DRILL.job(), DRILL);
         tables.backups().put(VOLUME, BACKUP);
         tables.formerNames().put("old", VOLUME);
         tables.table(Schema.KEY_USE).put("2026:0123456789abcdef", 3L);

@@ -1,5 +1,6 @@
 package io.ashlar.ops.action;
 
+import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
@@ -31,8 +32,13 @@ public final class ScheduledBackups {
     }
 
     public ScheduledBackupsReport set(
-            List<String> volumes, Recurrence recurrence, BackupTask task) {
-        Command command = new Command.SetJob(volumes, recurrence, task, System.currentTimeMillis());
+            List<String> volumes,
+            Recurrence recurrence,
+            BackupTask task,
+            Optional<Period> drillEvery) {
+        Command command =
+                new Command.SetJob(volumes, recurrence, task, System.currentTimeMillis())
+                        .withDrills(drillEvery);
         // A new leader rejects the command until all servers have reported to it.
         Answer answer = metadata.submit(command);
         Backoff backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(1));

@@ -65,6 +65,13 @@ final class ScheduledBackupCommands {
                         "The time of day, in UTC, from which periods are counted (default: ${DEFAULT-VALUE}).")
         private LocalTime at = LocalTime.MIDNIGHT;
 
+        @Option(
+                names = "--drill-every",
+                paramLabel = "PERIOD",
+                description =
+                        "Restores the newest backup to a temporary volume at this interval, for example 7d, and checks all its data.")
+        private Optional<Period> drillEvery = Optional.empty();
+
         @Mixin private StoreOptions store = new StoreOptions();
         @Mixin private RetentionOptions retention = new RetentionOptions();
 
@@ -91,7 +98,7 @@ final class ScheduledBackupCommands {
                             StoreLocation.of(store.location()),
                             store.key().map(StoreLocation::absolute).orElse(""),
                             keep);
-            session.print(use(session, all -> all.set(volumes, recurrence, task)));
+            session.print(use(session, all -> all.set(volumes, recurrence, task, drillEvery)));
         }
     }
 

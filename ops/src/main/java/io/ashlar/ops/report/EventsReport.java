@@ -87,6 +87,10 @@ public record EventsReport(List<Event> events) implements Report {
             case BACKUP_RECOVERED ->
                     "the scheduled backup of %s to %s works again"
                             .formatted(volumes(row), row.text());
+            case DRILL_SUCCEEDED ->
+                    "the restore drill of %s from %s succeeded".formatted(volumes(row), row.text());
+            case DRILL_FAILED ->
+                    "the restore drill of %s failed: %s".formatted(volumes(row), row.text());
             case VOLUME_DELETED -> "volume " + row.volume() + " was deleted";
             case VOLUME_TAKEN_OVER ->
                     row.server() + " took over volume " + row.volume() + " from " + row.other();

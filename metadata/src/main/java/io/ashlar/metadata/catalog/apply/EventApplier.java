@@ -45,6 +45,12 @@ public final class EventApplier {
             case Event.ScheduleFailed e -> ScheduleChanges.failed(tables, e);
             case Event.SnapshotExpired e -> ScheduleChanges.expired(tables, e);
             case Event.JobSet e -> JobChanges.set(tables, e);
+            case Event.DrilledJobSet e -> JobChanges.set(tables, e);
+            case Event.DrillRequested e -> DrillChanges.requested(tables, e);
+            case Event.DrillStarted e -> DrillChanges.started(tables, e);
+            case Event.DrillVolumeCreated e -> DrillChanges.volumeCreated(tables, e);
+            case Event.DrillVolumeDeleted e -> DrillChanges.volumeDeleted(tables, e);
+            case Event.DrillEnded e -> DrillChanges.ended(tables, e);
             case Event.JobRemoved e -> JobChanges.removed(tables, e);
             case Event.JobRequested e -> JobChanges.requested(tables, e);
             case Event.JobStarted e -> JobChanges.started(tables, e);

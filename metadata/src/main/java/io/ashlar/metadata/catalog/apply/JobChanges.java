@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.apply;
 
+import io.ashlar.common.config.Period;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
@@ -33,6 +34,19 @@ final class JobChanges {
     private JobChanges() {}
 
     static ApplyResult set(Tables tables, Event.JobSet e) {
+        return set(tables, e, Optional.empty(), 0);
+    }
+
+    static ApplyResult set(Tables tables, Event.DrilledJobSet e) {
+        return set(
+                tables,
+                new Event.JobSet(e.expected(), e.job()),
+                Optional.of(e.drillEvery()),
+                e.atMillis());
+    }
+
+    private static ApplyResult set(
+            Tables tables, Event.JobSet e, Optional<Period> drillEvery, long atMillis) {
         JobRow job = e.job();
         Optional<JobRow> before = tables.jobs().get(job.id());
         boolean isNew = job.id() == e.expected().nextVolume();
@@ -50,6 +64,7 @@ final class JobChanges {
             job = job.with(state.failures() > 0 ? state.request() : state);
         }
         tables.jobs().put(job.id(), job);
+        DrillChanges.schedule(tables, job.id(), drillEvery, atMillis);
         return new Applied(JobRule.answer(tables, job));
     }
 
@@ -130,16 +145,17 @@ final class JobChanges {
                             .get(runner.job())
                             .ifPresent(job -> {
                                 release(tables, job);
-                                JobState failed = job.state().fail(e.failure());
-                                put(
-                                        tables,
-                                        job,
-                                        failed.failures() <= IMMEDIATE_RETRIES
-                                                ? failed.request()
-                                                : failed);
+                                put(tables, job, withoutRunner(job.state(), e.failure()));
                             });
+                    DrillChanges.runnerRemoved(tables, e);
                     tables.runners().remove(runner.id());
                 });
+    }
+
+    /** Returns the state of a backup or drill that has lost its runner. */
+    static JobState withoutRunner(JobState state, String reason) {
+        JobState failed = state.fail(reason);
+        return failed.failures() <= IMMEDIATE_RETRIES ? failed.request() : failed;
     }
 
     /** Removes a deleted volume from all jobs. A job is removed with its last volume. */
@@ -169,6 +185,7 @@ final class JobChanges {
 
     private static void remove(Tables tables, JobRow job) {
         release(tables, job);
+        DrillChanges.forget(tables, job.id());
         tables.jobs().remove(job.id());
     }
 

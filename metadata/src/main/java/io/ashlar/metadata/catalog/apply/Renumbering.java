@@ -54,6 +54,12 @@ public final class Renumbering {
                             e.schedule(), e.moment(), now, snapshots(e.snapshots()));
             case Event.ScheduleSet e -> new Event.ScheduleSet(now, schedule(e.schedule()));
             case Event.JobSet e -> new Event.JobSet(now, e.job().withId(volume(e.job().id())));
+            case Event.DrilledJobSet e ->
+                    new Event.DrilledJobSet(
+                            now,
+                            e.job().withId(volume(e.job().id())),
+                            e.drillEvery(),
+                            e.atMillis());
             case Event.JobStarted e ->
                     new Event.JobStarted(
                             e.job(),

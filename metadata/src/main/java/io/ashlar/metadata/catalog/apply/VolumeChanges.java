@@ -41,16 +41,22 @@ final class VolumeChanges {
         if (!volume.origin().map(from -> CloneReferences.canClone(tables, from)).orElse(true)) {
             return new Stale("the origin of volume '" + volume.name() + "' was deleted meanwhile");
         }
-        tables.putCluster(
-                tables.cluster()
-                        .withNext(e.expected().after(e.extents().size(), e.locations().size())));
         tables.requests().put(e.request(), volume.id());
         tables.names().put(volume.name(), volume.id());
         QuotaRule.charge(tables, volume.name(), volume.sizeBytes(), 1);
-        tables.volumes().put(volume.id(), volume);
-        put(tables, volume, e.extents(), e.locations());
+        add(tables, volume, e.extents(), e.locations());
         CloneReferences.acquire(tables, volume.origin());
         return new Applied(new Answer.Volume(Views.ofNew(tables, volume.id())));
+    }
+
+    /** Writes the rows of a new volume, except its name, and advances the id counters. */
+    static void add(
+            Tables tables, VolumeRow volume, List<ExtentRow> extents, List<LocationRow> locations) {
+        tables.putCluster(
+                tables.cluster()
+                        .withNext(tables.cluster().next().after(extents.size(), locations.size())));
+        tables.volumes().put(volume.id(), volume);
+        put(tables, volume, extents, locations);
     }
 
     private static void put(

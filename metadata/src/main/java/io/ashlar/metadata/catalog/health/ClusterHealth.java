@@ -3,9 +3,11 @@ package io.ashlar.metadata.catalog.health;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.catalog.rules.ExtentMembers;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.RewriteRow;
@@ -123,6 +125,9 @@ public final class ClusterHealth {
     }
 
     private void addSuspect(ExtentRow extent) {
+        if (DrillRule.isTemporary(tables, extent.volume())) {
+            return;
+        }
         affected.add(extent.volume());
         int wanted = tables.volumes().get(extent.volume()).orElseThrow().policy().mirrors();
         ExtentMembers members = ExtentMembers.of(tables, health.states(), extent);
@@ -134,6 +139,9 @@ public final class ClusterHealth {
 
     private void count(VolumeRow volume) {
         VolumeId id = volume.id();
+        if (DrillVolume.isName(volume.name())) {
+            return;
+        }
 
         if (degradedIds.contains(id)) {
             degraded.add(volume);

@@ -12,6 +12,7 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
+import java.util.Optional;
 
 /** Routes each command to the class that validates it and builds its event. */
 public final class CommandPlanner {
@@ -71,7 +72,14 @@ public final class CommandPlanner {
             case Command.RemoveSchedule c -> SchedulePlans.remove(tables, c);
             case Command.FireSchedule c -> SchedulePlans.fire(tables, leader, c);
             case Command.ExpireSnapshot c -> SchedulePlans.expire(tables, c);
-            case Command.SetJob c -> JobPlans.set(tables, leader, c);
+            case Command.SetJob c -> JobPlans.set(tables, leader, c, Optional.empty());
+            case Command.SetDrilledJob c ->
+                    JobPlans.set(tables, leader, c.job(), Optional.of(c.drillEvery()));
+            case Command.RequestDrill c -> DrillPlans.request(tables, leader, c);
+            case Command.StartDrill c -> DrillPlans.start(tables, leader, c);
+            case Command.CreateDrillVolume c -> DrillPlans.createVolume(tables, leader, c);
+            case Command.DeleteDrillVolume c -> DrillPlans.deleteVolume(tables, c);
+            case Command.EndDrill c -> DrillPlans.end(tables, leader, c);
             case Command.RemoveJob c -> JobPlans.remove(tables, c);
             case Command.RequestJob c -> JobPlans.request(tables, c);
             case Command.StartJob c -> JobPlans.start(tables, leader, c);

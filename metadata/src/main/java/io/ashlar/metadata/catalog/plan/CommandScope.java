@@ -107,6 +107,9 @@ record CommandScope(Role role, List<String> names, String text) {
                                             .filter(row ->
                                                     row.task().store().equals(c.task().store()))
                                             .map(JobRow::volumes));
+            case Command.SetDrilledJob c -> of(tables, c.job());
+            case Command.RequestDrill c ->
+                    job(tables, c.job(), "a restore drill of %s was requested");
             case Command.RemoveJob c -> job(tables, c.job(), "a backup schedule of %s was removed");
             case Command.RequestJob c ->
                     job(tables, c.job(), "a scheduled backup of %s was requested");

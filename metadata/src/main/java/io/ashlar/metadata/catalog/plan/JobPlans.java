@@ -1,11 +1,13 @@
 package io.ashlar.metadata.catalog.plan;
 
+import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Decision.Answered;
 import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.catalog.rules.JobRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
@@ -46,9 +48,11 @@ final class JobPlans {
 
     private JobPlans() {}
 
-    static Decision set(TablesView tables, LeaderView leader, Command.SetJob c) {
+    static Decision set(
+            TablesView tables, LeaderView leader, Command.SetJob c, Optional<Period> drillEvery) {
         List<VolumeId> volumes = SchedulePlans.volumes(tables, c.volumes());
         check(c.recurrence());
+        drillEvery.ifPresent(DrillPlans::check);
         check(tables, c.task(), volumes);
         SnapshotPlans.checkServers(tables, leader.reports(), Feature.SNAPSHOTS, "snapshots");
         Counters next = tables.cluster().next();
@@ -67,7 +71,7 @@ final class JobPlans {
                         "a cluster has at most %s backup schedules: name several volumes in one"
                                 .formatted(MAX_JOBS));
             }
-            return new Proposed(new Event.JobSet(next, job));
+            return set(next, job, drillEvery, c.atMillis());
         }
         if (!Set.copyOf(before.get().volumes()).equals(Set.copyOf(volumes))) {
             throw new Refusal(
@@ -79,8 +83,17 @@ final class JobPlans {
         }
         JobRow changed = job.withId(before.get().id()).with(before.get().state());
         return changed.equals(before.get())
+                        && DrillRule.period(tables, changed.id()).equals(drillEvery)
                 ? new Answered(JobRule.answer(tables, changed))
-                : new Proposed(new Event.JobSet(next, changed));
+                : set(next, changed, drillEvery, c.atMillis());
+    }
+
+    private static Decision set(
+            Counters next, JobRow job, Optional<Period> drillEvery, long atMillis) {
+        return new Proposed(
+                drillEvery
+                        .<Event>map(every -> new Event.DrilledJobSet(next, job, every, atMillis))
+                        .orElseGet(() -> new Event.JobSet(next, job)));
     }
 
     private static void check(Recurrence recurrence) {
@@ -238,7 +251,7 @@ final class JobPlans {
         }
     }
 
-    private static JobRow job(TablesView tables, long id) {
+    static JobRow job(TablesView tables, long id) {
         return tables.jobs()
                 .get(id)
                 .orElseThrow(() -> new Refusal(ErrorCode.NOT_FOUND, "no backup schedule " + id));

@@ -19,6 +19,7 @@ import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Counters;
+import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.Origin;
@@ -114,11 +115,16 @@ final class VolumePlans {
                 "volume '" + name + "' was created by this request and then deleted");
     }
 
-    /** Returns the row of a volume, and refuses a deleted one. */
+    /** Returns the row of a volume, and refuses a deleted one and that of a drill. */
     static VolumeRow existing(TablesView tables, VolumeId id) {
         VolumeRow row = LeasePlans.volume(tables, id);
         if (row.deleted()) {
             throw new Refusal(ErrorCode.NOT_FOUND, "volume '" + row.name() + "' was deleted");
+        }
+        if (DrillVolume.isName(row.name())) {
+            throw new Refusal(
+                    ErrorCode.IN_USE,
+                    "volume " + id + " is the temporary volume of a restore drill");
         }
         return row;
     }

@@ -140,6 +140,7 @@ public final class Problems {
             }
         }
         problems.addAll(JobLists.problems(tables, leader.nowMillis()));
+        problems.addAll(DrillLists.problems(tables, leader.nowMillis()));
         problems.addAll(CertificateProblems.find(tables, leader));
         problems.addAll(TokenExpiry.find(tables, leader.clockMillis()));
         problems.addAll(FillingDevices.find(tables, leader));

@@ -4,6 +4,7 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
@@ -89,6 +90,8 @@ public final class MaintenanceRule {
                         DeviceMirror.first(device),
                         DeviceMirror.last(device),
                         (_, at) -> extents.add(at));
+        Set<VolumeId> temporary = DrillRule.volumes(tables); // a drill is simply repeated
+        extents.removeIf(at -> temporary.contains(at.volume()));
         return extents;
     }
 

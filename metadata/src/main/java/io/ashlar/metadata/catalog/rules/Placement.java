@@ -265,7 +265,8 @@ public final class Placement {
         return placeBeside(policy, others, bytes, _ -> true);
     }
 
-    Optional<DeviceRow> placeBeside(
+    /** Considers only the devices that have space. */
+    public Optional<DeviceRow> placeBeside(
             VolumePolicy policy, List<MirrorId> others, long bytes, Predicate<DeviceId> hasSpace) {
         Set<ServerId> servers = new HashSet<>();
         Set<String> zones = new HashSet<>();

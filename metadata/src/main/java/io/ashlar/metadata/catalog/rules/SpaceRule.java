@@ -6,6 +6,7 @@ import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MirrorMove;
@@ -14,6 +15,7 @@ import io.ashlar.metadata.model.ServerReport.DeviceSpace;
 import io.ashlar.metadata.model.SpaceDemand;
 import io.ashlar.metadata.model.SpaceLimits;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -41,6 +43,7 @@ public final class SpaceRule {
 
     /** The kinds of work that reserve space. */
     public enum Work {
+        /** A rewrite, or the restore of a drill. */
         REWRITE,
         /** A repair, or the catch-up of a returning mirror. */
         RESYNC,
@@ -69,6 +72,8 @@ public final class SpaceRule {
         }
         if (!spaces.isEmpty()) {
             reserveRewrites(Set.copyOf(asking.map(VolumeRow::extents).orElse(List.of())));
+            tables.table(Schema.DRILLS)
+                    .scan((_, drill) -> drill.volume().ifPresent(this::reserveDrill));
             tables.unsettled()
                     .page(new ExtentId(1), new ExtentId(Long.MAX_VALUE), MAX_UNSETTLED)
                     .forEach(at -> reserveCopies(tables.extents().get(at.getKey()).orElseThrow()));
@@ -110,7 +115,7 @@ public final class SpaceRule {
             TablesView tables, LeaderView leader, VolumeRow volume, List<Long> bytesByExtent) {
         SpaceRule rule = new SpaceRule(tables, leader, Optional.of(volume));
         return rule.byDevice(volume, bytesByExtent).entrySet().stream()
-                .filter(need -> need.getValue() > rule.available(need.getKey(), ALL))
+                .filter(need -> !rule.fits(need.getKey(), need.getValue()))
                 .findFirst()
                 .map(need -> rule.describe(need.getKey(), need.getValue()));
     }
@@ -123,6 +128,16 @@ public final class SpaceRule {
                         reserve(Work.REWRITE, at.device(), reservation.remainingBytes());
                     }
                 });
+    }
+
+    /** Unlike a rewrite's, this space is not kept from clients: the drill stops if they need it. */
+    private void reserveDrill(DrillVolume volume) {
+        DrillRule.reservations(tables, volume)
+                .forEach((mirror, bytes) ->
+                        reserve(
+                                Work.REWRITE,
+                                deviceOf(mirror),
+                                Math.max(0, bytes - sizes.atLeast(mirror))));
     }
 
     /** A retiring mirror counts too, because the next plan may keep it. */
@@ -230,6 +245,11 @@ public final class SpaceRule {
         return space == null
                 ? Long.MAX_VALUE
                 : space.freeBytes() - reserved(device, honoured) - limits(space).startBytes();
+    }
+
+    /** Whether new work of this size may start on a device. A need of 0 fits on any device. */
+    public boolean fits(DeviceId device, long bytes) {
+        return bytes == 0 || bytes <= available(device, ALL);
     }
 
     /** Describes a need that a device cannot meet. */

@@ -53,6 +53,8 @@ final class ListQueries implements AutoCloseable {
                 || query instanceof Query.ListSnapshots
                 || query instanceof Query.ListSchedules
                 || query instanceof Query.ListJobs
+                || query instanceof Query.ListDrills
+                || query instanceof Query.NextDrill
                 || (query instanceof Query.ListOperations list && list.id().isEmpty())
                 || query instanceof Query.ListSubsystems
                 || query instanceof Query.ListPublished

@@ -26,6 +26,7 @@ final class EventVisibility {
                     Optional.of(row);
             case MIRROR_LEFT, MIRROR_RETURNED, MIRROR_MOVED, MOVE_CANCELLED -> Optional.of(row);
             case SNAPSHOT_DELETED, SNAPSHOT_GAVE_WAY, API_REQUEST -> Optional.of(row);
+            case DRILL_SUCCEEDED, DRILL_FAILED -> withoutText(row);
             case REWRITE_STARTED, REWRITE_ENDED -> withoutText(row);
             case SNAPSHOT_FAILED, SCHEDULE_FAILED, OVERRIDDEN -> withoutText(row);
             case BACKUP_SCHEDULED, BACKUP_UNSCHEDULED, BACKUP_FAILED, BACKUP_RECOVERED ->

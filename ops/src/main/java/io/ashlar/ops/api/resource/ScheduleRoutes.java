@@ -111,7 +111,9 @@ final class ScheduleRoutes {
             @JsonPropertyDescription("The name of a backup store.") String store,
             @JsonPropertyDescription(PERIOD) String period,
             @JsonPropertyDescription(AT) Optional<String> at,
-            Optional<Retention> keep) {}
+            Optional<Retention> keep,
+            @JsonPropertyDescription("The interval between restore drills, such as `7d`.")
+                    Optional<String> drillPeriod) {}
 
     record BackupSchedule(
             long id,
@@ -263,7 +265,13 @@ final class ScheduleRoutes {
                         settings.location(wanted.store),
                         settings.backupKey().map(StoreLocation::absolute).orElse(""),
                         wanted.keep.map(Retention::rules).orElse(BackupTask.Keep.ALL));
-        return first(new ScheduledBackups(call.cluster()).set(volumes, recurrence, task));
+        return first(
+                new ScheduledBackups(call.cluster())
+                        .set(
+                                volumes,
+                                recurrence,
+                                task,
+                                wanted.drillPeriod.map(ScheduleRoutes::period)));
     }
 
     private BackupSchedule first(ScheduledBackupsReport report) {

@@ -1,0 +1,130 @@
+package io.ashlar.metadata.catalog.query;
+
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.rules.DrillRule;
+import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.model.DrillRow;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.JobState;
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.RunnerRow;
+import io.ashlar.metadata.table.Schema;
+import io.ashlar.metadata.table.TablesView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Answers queries about restore drills, and lists their problems. Due drills follow from the tables
+ * and the time alone. Runners claim them, so a runner of an earlier release never gets one.
+ */
+public final class DrillLists {
+    private static final long FIRST_RETRY_MILLIS = Duration.ofMinutes(1).toMillis();
+
+    /** A drill reads a whole backup, so its retries are much rarer than those of a backup. */
+    private static final long LONGEST_RETRY_MILLIS = Duration.ofHours(12).toMillis();
+
+    /** How much longer the runner of a failed drill waits, because it may lack the key file. */
+    private static final long SAME_RUNNER_DELAY_MILLIS = Duration.ofSeconds(5).toMillis();
+
+    private DrillLists() {}
+
+    public static Answer answer(TablesView tables, Query.ListDrills q) {
+        return new Answer.Drills(
+                q.jobs().isEmpty()
+                        ? tables.table(Schema.DRILLS).rows()
+                        : q.jobs().stream()
+                                .flatMap(job -> tables.table(Schema.DRILLS).get(job).stream())
+                                .toList(),
+                List.of());
+    }
+
+    public static Answer answer(TablesView tables, Query.NextDrill q, long now) {
+        List<DrillRow> next =
+                DrillRule.ofRunner(tables, q.runner())
+                        .or(() ->
+                                tables.runners()
+                                        .get(q.runner())
+                                        .flatMap(runner -> mostDue(tables, runner, now)))
+                        .stream()
+                        .toList();
+        return new Answer.Drills(next, next.stream().map(row -> job(tables, row)).toList());
+    }
+
+    /** The drill that last started earliest goes first, so that none starves. */
+    private static Optional<DrillRow> mostDue(TablesView tables, RunnerRow runner, long now) {
+        return tables.table(Schema.DRILLS).rows().stream()
+                .filter(row -> !row.state().running() && isDue(row, runner, now))
+                .filter(row -> job(tables, row).state().succeededMillis() != 0)
+                .min(Comparator.comparingLong(row -> row.state().startedMillis()));
+    }
+
+    private static boolean isDue(DrillRow row, RunnerRow runner, long now) {
+        JobState state = row.state();
+        if (state.requested() || row.every().isEmpty()) {
+            return state.requested();
+        }
+        if (state.failures() == 0) {
+            return hasPassed(row.periodMillis(), state.startedMillis(), now);
+        }
+        long delay =
+                Math.min(
+                        Math.min(LONGEST_RETRY_MILLIS, row.periodMillis() / 4),
+                        FIRST_RETRY_MILLIS << Math.min(2 * (state.failures() - 1), 10));
+        return hasPassed(
+                delay + (runner.name().equals(state.runnerName()) ? SAME_RUNNER_DELAY_MILLIS : 0),
+                Math.max(state.startedMillis(), row.endedMillis()),
+                now);
+    }
+
+    /** A start that lies further in the future than the interval came from a wrong clock. */
+    private static boolean hasPassed(long interval, long since, long now) {
+        return Math.abs(now - since) >= interval;
+    }
+
+    /** Reports a problem for each volume whose drill has failed or is overdue. */
+    static List<Problem> problems(TablesView tables, long now) {
+        List<Problem> problems = new ArrayList<>();
+        for (DrillRow row : tables.table(Schema.DRILLS).rows()) {
+            if (row.overdue(now) || row.state().failures() > 0) {
+                JobRow job = job(tables, row);
+                for (VolumeId volume : job.volumes()) {
+                    String name = Views.name(tables, volume);
+                    problems.add(
+                            new Problem(
+                                    Problem.DRILL,
+                                    name,
+                                    "the restore drill of volume '%s' from %s %s"
+                                            .formatted(
+                                                    name,
+                                                    job.task().store(),
+                                                    describe(row, job, name))));
+                }
+            }
+        }
+        return problems;
+    }
+
+    private static String describe(DrillRow row, JobRow job, String volume) {
+        if (row.state().failures() > 0) {
+            return "failed: " + row.failure() + "; " + row.remedy(volume, job.task().store());
+        }
+        String overdue = "is overdue (every %s): ".formatted(row.every().orElseThrow());
+        if (row.state().running()) {
+            return overdue
+                    + "runner '%s' is still working on it".formatted(row.state().runnerName());
+        }
+        return overdue
+                + (job.state().succeededMillis() == 0
+                        ? "the schedule has not made a backup yet"
+                        : "it waits for a runner of this release that runs no other drill; start or upgrade one");
+    }
+
+    private static JobRow job(TablesView tables, DrillRow row) {
+        return tables.jobs().get(row.job()).orElseThrow();
+    }
+}
