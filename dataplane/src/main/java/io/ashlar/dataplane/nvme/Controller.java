@@ -12,11 +12,13 @@ import io.ashlar.dataplane.nvme.protocol.NamespaceInfo;
 import io.ashlar.dataplane.volume.ExportInfo;
 import io.netty.channel.EventLoop;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /**
- * One path from a host to a volume: an admin queue, an I/O queue, and the attachment behind them.
- * It ends when either connection closes. Runs on the volume's loop, except where noted.
+ * One path from a host to a volume: an admin queue, I/O queues, and the attachment behind them. It
+ * ends when the admin queue closes, or an I/O queue fails. Runs on the volume's loop, except where
+ * noted.
  */
 final class Controller implements AdminCommands.Subsystem, PathAttachment.Listener {
 
@@ -29,10 +31,10 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
     private final AdminQueue adminQueue;
     private final ControllerLogs logs;
     private final PathAttachment path;
+    private final IoQueues io;
     private final Timeout challenge = new Timeout();
     private final Timeout shutdown = new Timeout();
     private NamespaceInfo namespace;
-    private Optional<IoQueue> io = Optional.empty();
     private boolean started;
     private boolean closed;
 
@@ -55,6 +57,7 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
                         info.sizeBytes(),
                         attached.blockBytes(),
                         info.readOnly() || subsystem.base().snapshot().isPresent());
+        this.io = new IoQueues(context.extraQueues());
         this.commands = new AdminCommands(this, admin::complete, connect.keepAlive());
         this.adminQueue = new AdminQueue(admin, commands, this::close);
         this.logs = new ControllerLogs(commands.events());
@@ -86,14 +89,25 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
         return started;
     }
 
-    boolean acceptsIoQueue() {
-        return !closed && commands.isReady() && io.isEmpty();
+    @Override
+    public int ioQueueCount() {
+        return io.count();
     }
 
-    /** Takes over the connection of the I/O queue, once the host has authenticated on it. */
-    void startIoQueue(HostConnection connection) {
-        if (!acceptsIoQueue()) {
-            connection.drop("its controller has ended, or has an I/O queue already");
+    @Override
+    public OptionalInt allocateIoQueues(int wanted) {
+        return io.allocate(wanted);
+    }
+
+    boolean acceptsIoQueue(int queueId) {
+        io.closeAbandoned();
+        return !closed && !path.isClosed() && commands.isReady() && io.isFree(queueId);
+    }
+
+    /** Takes over the connection of an I/O queue, once the host has authenticated on it. */
+    void startIoQueue(int queueId, HostConnection connection) {
+        if (!acceptsIoQueue(queueId)) {
+            connection.drop("its controller has ended, or has this I/O queue already");
             return;
         }
         if (commands.retryDelays()) {
@@ -106,16 +120,21 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
                         namespace,
                         context,
                         adminQueue::markActive,
-                        this::ioClosed);
-        io = Optional.of(queue);
+                        ended -> ioClosed(queueId, ended.isIdle() && !connection.wasDropped()));
+        io.add(queueId, queue);
         connection.enter(queue);
     }
 
     /**
-     * A host closes its I/O queue before it shuts a controller down. The admin queue therefore
-     * stays open for a moment, but the controller has already detached.
+     * A host may close an idle queue, and connect it again later. Otherwise the controller
+     * detaches, so that no abandoned write is resent after a newer one. The admin queue then stays
+     * open for a moment, because a host closes its I/O queues before it shuts a controller down.
      */
-    private void ioClosed() {
+    private void ioClosed(int queueId, boolean orderly) {
+        io.remove(queueId);
+        if (orderly) {
+            return;
+        }
         stopped();
         if (!closed) {
             shutdown.start(loop, context.limits().challengeTime(), admin::close);
@@ -130,7 +149,7 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
     @Override
     public void stopped() {
         path.close();
-        io.ifPresent(IoQueue::close);
+        io.close();
     }
 
     @Override
@@ -161,7 +180,7 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
             logs.namespaceChanged();
         }
         if (state == AnaState.INACCESSIBLE) {
-            io.ifPresent(IoQueue::failPending);
+            io.forEach(IoQueue::failPending);
         }
     }
 
@@ -184,7 +203,7 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
     }
 
     @Override
-    public Optional<IoQueue> ioQueue() {
+    public IoQueues ioQueues() {
         return io;
     }
 
@@ -193,7 +212,7 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
         if (Hangup.of(admin.channel())) {
             close();
         } else {
-            io.filter(IoQueue::closedByHost).ifPresent(IoQueue::close);
+            io.closeAbandoned();
         }
     }
 
@@ -202,7 +221,7 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
         admin.drop(why);
     }
 
-    /** Closes both connections, and detaches from the volume. */
+    /** Closes all connections, and detaches from the volume. */
     void close() {
         if (!closed) {
             closed = true;

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
@@ -149,6 +150,16 @@ final class DiscoveryController implements AdminCommands.Subsystem {
     @Override
     public Optional<byte[]> identify(int structure, long namespace) {
         return Identify.ofDiscovery(structure, ID);
+    }
+
+    @Override
+    public int ioQueueCount() {
+        return 0;
+    }
+
+    @Override
+    public OptionalInt allocateIoQueues(int wanted) {
+        return OptionalInt.of(0);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.ashlar.dataplane.nvme.protocol.Completion;
 import io.ashlar.dataplane.nvme.protocol.Framing;
 import io.ashlar.dataplane.nvme.protocol.Pdu;
 import io.ashlar.dataplane.nvme.protocol.QueuePair;
+import io.ashlar.dataplane.nvme.protocol.Status;
 import io.ashlar.dataplane.nvme.protocol.Violation;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -23,6 +24,7 @@ import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +40,8 @@ final class HostConnection extends ChannelInboundHandlerAdapter {
 
     /** How long a host has to read the last PDU before its connection is closed. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final int SHORT_REPLY_BYTES = 64 << 10;
 
     /** The handler of a phase. */
     interface Phase {
@@ -61,6 +65,7 @@ final class HostConnection extends ChannelInboundHandlerAdapter {
     private final SocketAddress address;
     private final ConnectionMetrics metrics;
     private final Duration rejectionTime;
+    private final Semaphore longReplyBytes;
     private final Timeout rejection = new Timeout();
     private final InputBuffer input = new InputBuffer();
     private final QueuePair queue = new QueuePair();
@@ -68,11 +73,13 @@ final class HostConnection extends ChannelInboundHandlerAdapter {
     private AuthenticationCommands authentication = new AuthenticationCommands(Optional.empty());
     private long receivedBytes;
     private boolean closed;
+    private boolean dropped;
 
     private HostConnection(Channel channel, TargetContext context) {
         this.channel = channel;
         this.address = Optional.ofNullable(channel.remoteAddress()).orElse(channel.localAddress());
         this.metrics = context.connections();
+        this.longReplyBytes = context.longReplyBytes();
         this.rejectionTime = context.limits().challengeTime();
     }
 
@@ -126,6 +133,11 @@ final class HostConnection extends ChannelInboundHandlerAdapter {
         return closed;
     }
 
+    /** Returns whether the connection was closed because of a fault. */
+    boolean wasDropped() {
+        return dropped;
+    }
+
     /** Begins a phase, which gets the input that is left. */
     void enter(Phase next) {
         phase = Optional.of(next);
@@ -160,11 +172,24 @@ final class HostConnection extends ChannelInboundHandlerAdapter {
         dropWhenSent(violation.message());
     }
 
-    /** Completes a command outside the I/O path, which has its own send queue. */
+    /**
+     * Completes a command outside the I/O path, which has its own send queue. Any host may ask for
+     * a long log page and never read it, so long replies share a budget until they are sent.
+     */
     void complete(int commandId, Completion completion) {
-        if (!closed) {
+        int bytes = completion.dataBytes();
+        if (closed) {
+            return;
+        }
+        if (bytes <= SHORT_REPLY_BYTES) {
             queue.complete(commandId, completion).forEach(this::write);
             channel.flush();
+        } else if (longReplyBytes.tryAcquire(bytes)) {
+            queue.complete(commandId, completion).forEach(this::write);
+            channel.writeAndFlush(Unpooled.EMPTY_BUFFER)
+                    .addListener(_ -> longReplyBytes.release(bytes));
+        } else {
+            complete(commandId, Completion.of(Status.TRANSIENT_TRANSPORT_ERROR));
         }
     }
 
@@ -211,6 +236,7 @@ final class HostConnection extends ChannelInboundHandlerAdapter {
     private void logDrop(String why) {
         LOG.info("the NVMe connection from {} is closed: {}", address, why);
         metrics.dropped().mark();
+        dropped = true;
     }
 
     /** Closes the connection at once. None of its remaining commands is executed. */

@@ -23,10 +23,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
- * Runs the I/O queue of a controller. Runs on the volume's loop. A command passes through up to
- * four stages:
+ * Runs an I/O queue of a controller. Runs on the volume's loop. A command passes through up to four
+ * stages:
  *
  * <ol>
  *   <li>It is parked until it fits into the connection's {@link Window}.
@@ -48,7 +49,7 @@ final class IoQueue implements HostConnection.Phase, ConnectionFlow.Requests, By
     private final IoCommands parser;
     private final NvmeMetrics metrics;
     private final Runnable onTraffic;
-    private final Runnable onClose;
+    private final Consumer<IoQueue> onClose;
     private final ConnectionFlow flow;
     private final Window window;
     private final FairShare share;
@@ -71,7 +72,7 @@ final class IoQueue implements HostConnection.Phase, ConnectionFlow.Requests, By
             NamespaceInfo namespace,
             TargetContext context,
             Runnable onTraffic,
-            Runnable onClose) {
+            Consumer<IoQueue> onClose) {
         this.connection = connection;
         this.path = path;
         this.parser = new IoCommands(namespace);
@@ -322,6 +323,11 @@ final class IoQueue implements HostConnection.Phase, ConnectionFlow.Requests, By
         connection.drop("the host is stalled and holds buffer space that other clients need");
     }
 
+    /** Returns whether no command is in flight at the volume. */
+    boolean isIdle() {
+        return inFlight.isEmpty();
+    }
+
     boolean closedByHost() {
         return Hangup.of(connection.channel());
     }
@@ -341,7 +347,7 @@ final class IoQueue implements HostConnection.Phase, ConnectionFlow.Requests, By
         window.pool().leave(this);
         flow.outbox().clear();
         share.close();
-        onClose.run();
+        onClose.accept(this);
         flow.close();
     }
 }

@@ -6,7 +6,7 @@ import java.time.Duration;
  * The limits and timeouts of the NVMe target. The limits on requests in flight are those of all
  * front ends.
  *
- * @param connections the most open connections; a controller has two
+ * @param connections the most open connections; a controller has two or more
  * @param handshakes the most connections that have not completed Connect and authentication; a new
  *     one evicts the oldest. Discovery controllers have a separate limit of the same size
  * @param handshakeTime the time for Connect and authentication, which includes a takeover
@@ -25,13 +25,24 @@ record NvmeLimits(
         Duration attachPause,
         Duration discoveryPoll) {
 
+    /** The most unsent bytes of long log pages, on all connections together. */
+    static final int LONG_REPLY_BYTES = 32 << 20;
+
     static final NvmeLimits STANDARD =
             new NvmeLimits(
-                    8192,
+                    10_240,
                     2048,
                     Duration.ofSeconds(20),
                     Duration.ofSeconds(3),
                     Duration.ofSeconds(3),
                     Duration.ofMillis(100),
                     Duration.ofSeconds(2));
+
+    /**
+     * Returns how many connections may be further I/O queues. Linux connects all that it is
+     * granted, and they must not keep other controllers from connecting.
+     */
+    int extraQueues() {
+        return connections / 5;
+    }
 }

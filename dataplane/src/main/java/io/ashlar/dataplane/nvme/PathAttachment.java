@@ -32,9 +32,9 @@ final class PathAttachment {
         /** See {@link HostPath#challenge}. */
         void challenge(Runnable answered);
 
-        Optional<IoQueue> ioQueue();
+        IoQueues ioQueues();
 
-        /** Ends the controller if the host has closed one of its connections. */
+        /** Closes the queues whose connections the host has closed. */
         void checkHost();
 
         /** Ends the controller. */
@@ -175,11 +175,10 @@ final class PathAttachment {
 
         void arrive() {
             volume.onRollCall(listener::checkHost);
-            volume.onRest(nanos -> listener.ioQueue().ifPresent(queue -> queue.throttleFor(nanos)));
-            volume.onWritesWait(() -> listener.ioQueue().ifPresent(IoQueue::writesWait));
-            volume.onResend(resend ->
-                    listener.ioQueue()
-                            .ifPresentOrElse(queue -> queue.whenBudgetAllows(resend), resend));
+            IoQueues queues = listener.ioQueues();
+            volume.onRest(nanos -> queues.forEach(queue -> queue.throttleFor(nanos)));
+            volume.onWritesWait(() -> queues.forEach(IoQueue::writesWait));
+            volume.onResend(queues::whenBudgetAllows);
             volume.onLost(this::lost);
             if (isCurrent()) {
                 volume.arrive(this, Reply.of(_ -> open(), (_, _) -> lost()));

@@ -216,15 +216,22 @@ final class QueueSetup implements HostConnection.Phase {
         Runnable start =
                 () -> {
                     channel.config().setWriteBufferWaterMark(ioUnsent);
-                    controller.startIoQueue(connection);
+                    controller.startIoQueue(connect.queueId(), connection);
                 };
         moveTo(
                 controller.loop(),
                 () -> {
-                    if (controller.acceptsIoQueue()) {
-                        accept(command, connect, controller.id(), start);
+                    if (!controller.acceptsIoQueue(connect.queueId())) {
+                        busy(
+                                command,
+                                "controller " + controller.id() + " cannot accept this I/O queue");
+                    } else if (connect.queueId() > controller.ioQueueCount()) {
+                        refuse(
+                                command,
+                                Connect.Field.QUEUE_ID.invalid(),
+                                "its I/O queue was not granted");
                     } else {
-                        busy(command, "controller " + controller.id() + " accepts no I/O queue");
+                        accept(command, connect, controller.id(), start);
                     }
                 },
                 () -> {});

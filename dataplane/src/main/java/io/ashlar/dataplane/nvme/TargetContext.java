@@ -6,6 +6,7 @@ import io.ashlar.dataplane.front.ClientResources;
 import io.ashlar.dataplane.front.ConnectionMetrics;
 import io.ashlar.dataplane.front.HandshakeGate;
 import io.ashlar.dataplane.nvme.auth.HostSecrets;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -13,6 +14,8 @@ import java.util.concurrent.TimeUnit;
  *
  * @param discoveries limits the discovery controllers, which any host may create, so that they
  *     cannot use up the server's connections
+ * @param extraQueues a permit for each I/O queue that a controller has beyond its first
+ * @param longReplyBytes a permit for each unsent byte of a long reply on an admin queue
  */
 record TargetContext(
         SubsystemDirectory directory,
@@ -24,6 +27,8 @@ record TargetContext(
         HandshakeGate gate,
         HandshakeGate discoveries,
         DiscoveryGenerations generations,
+        Semaphore extraQueues,
+        Semaphore longReplyBytes,
         Controllers controllers) {
 
     static TargetContext of(
@@ -48,6 +53,8 @@ record TargetContext(
                 new DiscoveryGenerations(
                         limits.connections(),
                         TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis())),
+                new Semaphore(limits.extraQueues()),
+                new Semaphore(NvmeLimits.LONG_REPLY_BYTES),
                 new Controllers());
     }
 }

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -46,6 +47,8 @@ public final class MemoryVolume implements AttachedVolume {
     private final EventLoop loop;
     private Runnable lost = () -> {};
     private Runnable look = () -> {};
+    private Runnable writesWait = () -> {};
+    private Consumer<Runnable> resendGate = Runnable::run;
     private Optional<HostPath> path = Optional.empty();
     private volatile boolean newPath;
 
@@ -128,6 +131,26 @@ public final class MemoryVolume implements AttachedVolume {
     public void onRollCall(Runnable action) {
         onLoop();
         look = action;
+    }
+
+    @Override
+    public void onWritesWait(Runnable action) {
+        writesWait = action;
+    }
+
+    @Override
+    public void onResend(Consumer<Runnable> gate) {
+        resendGate = gate;
+    }
+
+    /** Tells the front end that writes wait for copies; from any thread. */
+    public void makeWritesWait() {
+        loop.execute(() -> writesWait.run());
+    }
+
+    /** Asks the front end to allow a resend; from any thread. */
+    public void resend(Runnable resend) {
+        loop.execute(() -> resendGate.accept(resend));
     }
 
     public void callRoll() {

@@ -100,7 +100,7 @@ final class ConnectTest {
         assertEquals(
                 INVALID_PARAMETERS,
                 refusal(connect(0, 32, 0), connectData(nqn, "nqn.a\nb", 0xffff)));
-        assertEquals(INVALID_PARAMETERS, refusal(connect(2, 32, 0), connectData(nqn, HOST, 1)));
+        assertEquals(INVALID_PARAMETERS, refusal(connect(9, 32, 0), connectData(nqn, HOST, 1)));
         assertEquals(
                 INVALID_PARAMETERS, refusal(connect(0, 129, 0), connectData(nqn, HOST, 0xffff)));
         assertEquals(0x400c, refusal(io(READ, 1, 0, 1), new byte[0]));
@@ -132,9 +132,9 @@ final class ConnectTest {
     void aShutdownAfterTheIoQueueHasClosedCompletes() throws IOException {
         try (RawHost host = new RawHost(server, volume, false)) {
             host.io.close();
-            Await.until(() -> volume.steering().attachments.get() == 0);
 
             RawHost.configure(host.admin, 0x46_4001);
+            assertEquals(0, volume.steering().attachments.get());
             assertEquals(8, RawHost.status(host.admin) & 0xc);
         }
     }

@@ -2,10 +2,12 @@ package io.ashlar.dataplane.nvme;
 
 import static io.ashlar.dataplane.nvme.HostPdus.entry;
 import static io.ashlar.dataplane.nvme.HostPdus.log;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.id.Nqn;
+import io.ashlar.dataplane.Await;
 import io.ashlar.dataplane.nvme.SubsystemDirectory.Port;
 import io.ashlar.dataplane.nvme.auth.HostSecrets;
 import java.io.IOException;
@@ -14,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -66,6 +69,30 @@ final class DiscoveryTest {
         server.add(1 << 20);
         try (RawQueue later = connect()) {
             assertTrue(generation(later) > first);
+        }
+    }
+
+    @Test
+    void oneCommandReadsALongLog() throws IOException {
+        String last = "";
+        for (int i = 1; i < 100; i++) {
+            last = server.add(4096).nqn().toString();
+        }
+        try (RawQueue queue = connect()) {
+            byte[] page = queue.call(log(0x70, 0, 101 << 10)).data().array();
+            assertEquals(last, new String(page, (100 << 10) + 256, 256, US_ASCII).trim());
+            assertEquals(0x4002, queue.call(log(0x70, 0, (4 << 20) + 4)).status());
+        }
+    }
+
+    @Test
+    void longRepliesShareABudgetUntilTheyAreSent() throws IOException {
+        Semaphore budget = server.context.longReplyBytes();
+        budget.acquireUninterruptibly(NvmeLimits.LONG_REPLY_BYTES - (100 << 10));
+        try (RawQueue queue = connect()) {
+            assertEquals(0x22, queue.call(log(0x70, 0, 101 << 10)).status());
+            assertEquals(0, queue.call(log(0x70, 0, 100 << 10)).status());
+            Await.until(() -> budget.availablePermits() == 100 << 10);
         }
     }
 

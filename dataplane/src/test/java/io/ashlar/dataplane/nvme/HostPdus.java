@@ -79,6 +79,7 @@ public final class HostPdus {
     public static ByteBuffer log(int page, long offset, int length) {
         return entry(0x02, 0, -1, length)
                 .putInt(40, page | (length / 4 - 1) << 16)
+                .putInt(44, (length / 4 - 1) >> 16)
                 .putLong(48, offset);
     }
 

@@ -50,6 +50,7 @@ public final class NvmeTestServer implements SubsystemDirectory, AutoCloseable {
             new NvmeLimits(256, 256, NEVER, NEVER, NEVER, SOON, SOON.multipliedBy(20));
 
     final Metrics metrics = new Metrics();
+    final TargetContext context;
 
     /** The error with which every attach fails. */
     volatile Optional<ErrorCode> failure = Optional.empty();
@@ -75,7 +76,8 @@ public final class NvmeTestServer implements SubsystemDirectory, AutoCloseable {
     NvmeTestServer(HostSecrets secrets, NvmeLimits limits, InFlightLimits inFlight) {
         ClientResources resources =
                 new ClientResources(inFlight, VolumeLoads.standard(new VolumeActivity()), metrics);
-        server = new NvmeServer(loops, TargetContext.of(this, secrets, resources, limits, metrics));
+        context = TargetContext.of(this, secrets, resources, limits, metrics);
+        server = new NvmeServer(loops, context);
         server.start(List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
     }
 

@@ -3,6 +3,7 @@ package io.ashlar.dataplane.nvme.protocol;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /** Executes the commands of an admin queue, for an I/O controller or a discovery controller. */
@@ -24,6 +25,12 @@ public final class AdminCommands {
 
         /** Returns the data structure of an Identify command, or empty if it is not supported. */
         Optional<byte[]> identify(int structure, long namespace);
+
+        /** Returns how many I/O queues the host may connect. */
+        int ioQueueCount();
+
+        /** Grants up to {@code wanted} I/O queues; empty if it is too late to ask. */
+        OptionalInt allocateIoQueues(int wanted);
 
         /** Passes a log page to {@code reply}, or empty if it is not supported. */
         void log(LogRequest request, Consumer<Optional<byte[]>> reply);
@@ -55,31 +62,21 @@ public final class AdminCommands {
                     EVENT_REQUEST,
                     KEEP_ALIVE);
 
-    private static final int WRITE_CACHE = 0x06;
-    private static final int NUMBER_OF_QUEUES = 0x07;
-    private static final int EVENT_CONFIGURATION = 0x0b;
-    private static final int KEEP_ALIVE_TIMER = 0x0f;
-    private static final int HOST_BEHAVIOR = 0x16;
-
-    /** One submission queue and one completion queue; both numbers count from 0. */
-    private static final Completion ONE_QUEUE = Completion.ofResult(0);
-
     private static final Completion NOT_ABORTED = Completion.ofResult(1);
 
     private final Subsystem subsystem;
     private final Completer completer;
     private final Properties properties;
     private final AsyncEvents events;
-    private Duration keepAlive;
-    private boolean retryDelays;
+    private final Features features;
 
     /** Creates the state of a disabled controller. */
     public AdminCommands(Subsystem subsystem, Completer completer, Duration keepAlive) {
         this.subsystem = subsystem;
         this.completer = completer;
-        this.keepAlive = keepAlive;
         this.properties = new Properties(subsystem::enabled, subsystem::stopped);
         this.events = new AsyncEvents(completer);
+        this.features = new Features(subsystem, events, keepAlive);
     }
 
     public AsyncEvents events() {
@@ -88,12 +85,12 @@ public final class AdminCommands {
 
     /** Returns the keep-alive timeout that the host has set; zero for none. */
     public Duration keepAlive() {
-        return keepAlive;
+        return features.keepAlive();
     }
 
     /** Returns whether the host has enabled retry delays (ACRE). */
     public boolean retryDelays() {
-        return retryDelays;
+        return features.retryDelays();
     }
 
     /** Makes the enabled controller accept commands. */
@@ -121,8 +118,8 @@ public final class AdminCommands {
                 case EVENT_REQUEST -> events.requested(command.id());
                 case GET_LOG_PAGE -> getLogPage(command);
                 case IDENTIFY -> complete(command, identify(command));
-                case GET_FEATURES -> complete(command, getFeature(command));
-                case SET_FEATURES -> complete(command, setFeature(command));
+                case GET_FEATURES -> complete(command, features.get(command));
+                case SET_FEATURES -> complete(command, features.set(command));
                 case ABORT -> complete(command, NOT_ABORTED);
                 default -> complete(command, Completion.of(Status.INVALID_OPCODE));
             }
@@ -165,37 +162,5 @@ public final class AdminCommands {
         }
         // A page can shrink between two commands, so the part beyond its end reads as zeros.
         return command.read(page.get(), (int) Math.min(offset, page.get().length), length);
-    }
-
-    private Completion getFeature(Command command) {
-        return switch (command.bits(10, 0, 8)) {
-            case WRITE_CACHE -> Completion.ofResult(1);
-            case NUMBER_OF_QUEUES -> ONE_QUEUE;
-            case EVENT_CONFIGURATION -> Completion.ofResult(events.configuration());
-            case KEEP_ALIVE_TIMER -> Completion.ofResult(keepAlive.toMillis());
-            default -> Completion.of(Status.INVALID_FIELD);
-        };
-    }
-
-    private Completion setFeature(Command command) {
-        long value = command.dword(11);
-        return switch (command.bits(10, 0, 8)) {
-            case WRITE_CACHE ->
-                    (value & 1) != 0 ? Completion.OK : Completion.of(Status.FEATURE_NOT_CHANGEABLE);
-            case NUMBER_OF_QUEUES -> ONE_QUEUE;
-            case EVENT_CONFIGURATION -> {
-                events.configure(value);
-                yield Completion.OK;
-            }
-            case KEEP_ALIVE_TIMER -> {
-                keepAlive = Duration.ofMillis(value);
-                yield Completion.OK;
-            }
-            case HOST_BEHAVIOR -> {
-                retryDelays = command.data().length > 0 && command.data()[0] == 1;
-                yield Completion.OK;
-            }
-            default -> Completion.of(Status.INVALID_FIELD);
-        };
     }
 }

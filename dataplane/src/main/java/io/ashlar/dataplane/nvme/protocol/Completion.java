@@ -44,6 +44,11 @@ public final class Completion {
         return result;
     }
 
+    /** Returns the length of the data. */
+    public int dataBytes() {
+        return data.length;
+    }
+
     byte[] data() {
         return data;
     }

@@ -9,7 +9,8 @@ import java.util.UUID;
 /**
  * The Connect command, which creates a queue.
  *
- * @param queueId 0 for the admin queue, which also creates a controller, or 1 for the I/O queue
+ * @param queueId 0 for the admin queue, which also creates a controller, or the number of an I/O
+ *     queue
  * @param entries the size of the queue
  * @param keepAlive the keep-alive timeout (KATO); zero for none
  * @param controllerId for an I/O queue, its controller
@@ -77,7 +78,7 @@ public record Connect(
     }
 
     private Optional<Field> invalidField() {
-        if (queueId > (isDiscovery() ? 0 : 1)) {
+        if (queueId > (isDiscovery() ? 0 : Capabilities.IO_QUEUES)) {
             return Optional.of(Field.QUEUE_ID);
         }
         if (entries < 2 || entries > Capabilities.QUEUE_ENTRIES) {

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.function.Consumer;
 
@@ -179,6 +180,16 @@ public final class PduFuzz implements FuzzTarget {
                 sent.skipBytes(
                         sent.getIntLE(sent.readerIndex() + 4)); // throws if a length is wrong
             }
+        }
+
+        @Override
+        public int ioQueueCount() {
+            return 1;
+        }
+
+        @Override
+        public OptionalInt allocateIoQueues(int wanted) {
+            return OptionalInt.of(1);
         }
 
         @Override
