@@ -1,4 +1,4 @@
-"""The NVMe scenario in which errors must reach the guest's programs."""
+"""The NVMe scenarios in which commands fail, and the guest must react."""
 
 import pathlib
 import subprocess
@@ -140,3 +140,29 @@ def reports_a_full_cluster(stage: Stage, host: Host, disk: str) -> None:
     host.expect_block(disk, 0, "B")
     stage.cluster.ashlar("volume", "delete", "ballast", "--force")
     host.do(f"until {write} count=8; do sleep 1; done")
+
+
+@scenario(*SHARED_CLUSTER, slow=True)
+def nvme_rescan(stage: Stage) -> None:
+    """a volume grows while a path is inaccessible, and a rescan of that path keeps the new size"""
+    cluster = stage.cluster
+    with boot(stage) as host:
+        volume = host.create(stage.volume, 64)
+        host.connect_all(volume)
+        disk = host.disk(volume)
+        host.await_paths(volume, 3)
+        server = next(name for name in cluster.servers if name != host.holder(volume))
+        cluster.cut_out(server)
+        paths = host.await_live(volume, "an inaccessible path", lambda live: any(
+            path.ana_state == "inaccessible" for path in live))
+        cluster.ashlar("volume", "grow", volume.name, "--size", "96MiB")
+        size = f"/sys/block/{disk.removeprefix('/dev/')}/size"
+        host.do(f"until [ $(cat {size}) = {96 * 2048} ]; do sleep 0.2; done")
+        for path in paths:
+            host.do(f"nvme ns-rescan /dev/{path.controller}")
+        host.do("until dmesg | grep 'Identify namespace failed'; do sleep 0.2; done")
+        host.do(f"[ $(cat {size}) = {96 * 2048} ] && write_block {disk} 20000 A")
+        cluster.mend_links(server)
+        host.await_paths(volume, 3)
+        host.do(f"while grep -vx {96 * 2048} /sys/block/nvme*/size; do sleep 0.2; done")
+        host.expect_block(disk, 20000, "A")

@@ -32,6 +32,7 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
     private final ControllerLogs logs;
     private final PathAttachment path;
     private final IoQueues io;
+    private final SizeChecks sizeChecks;
     private final Timeout challenge = new Timeout();
     private final Timeout shutdown = new Timeout();
     private NamespaceInfo namespace;
@@ -61,6 +62,7 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
         this.commands = new AdminCommands(this, admin::complete, connect.keepAlive());
         this.adminQueue = new AdminQueue(admin, commands, this::close);
         this.logs = new ControllerLogs(commands.events());
+        this.sizeChecks = new SizeChecks(loop, context.limits(), logs::namespaceChanged);
         this.path = new PathAttachment(attached.volume(), subsystem, connect, context, this);
     }
 
@@ -149,7 +151,22 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
     @Override
     public void stopped() {
         path.close();
+        sizeChecks.close();
         io.close();
+    }
+
+    @Override
+    public void checkSize(Consumer<Boolean> reply) {
+        if (namespace.subsystem().base().snapshot().isPresent()) {
+            reply.accept(true);
+            return;
+        }
+        sizeChecks.check(
+                path.volume(),
+                current -> {
+                    path.volume().ifPresent(volume -> growTo(volume.info().sizeBytes()));
+                    reply.accept(current);
+                });
     }
 
     @Override
@@ -170,6 +187,14 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
     @Override
     public void changed(AnaState state, long sizeBytes) {
         logs.state(state);
+        growTo(sizeBytes);
+        sizeChecks.accessible(state != AnaState.INACCESSIBLE);
+        if (state == AnaState.INACCESSIBLE) {
+            io.forEach(IoQueue::failPending);
+        }
+    }
+
+    private void growTo(long sizeBytes) {
         if (sizeBytes > namespace.sizeBytes()) {
             namespace =
                     new NamespaceInfo(
@@ -178,9 +203,6 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
                             namespace.blockBytes(),
                             namespace.readOnly());
             logs.namespaceChanged();
-        }
-        if (state == AnaState.INACCESSIBLE) {
-            io.forEach(IoQueue::failPending);
         }
     }
 

@@ -9,7 +9,8 @@ import java.time.Duration;
  * @param connections the most open connections; a controller has two or more
  * @param handshakes the most connections that have not completed Connect and authentication; a new
  *     one evicts the oldest. Discovery controllers have a separate limit of the same size
- * @param handshakeTime the time for Connect and authentication, which includes a takeover
+ * @param handshakeTime the time for Connect and authentication, which includes a takeover. A check
+ *     of the size has as long
  * @param challengeTime the time within which a host must answer a challenge, finish a shutdown, or
  *     fetch the failure of a re-authentication
  * @param noRouteTime how long a path may lack a route before it is reported as inaccessible

@@ -15,10 +15,12 @@ import io.ashlar.dataplane.nbd.NbdLimits;
 import io.ashlar.dataplane.nvme.auth.HostSecrets;
 import io.ashlar.dataplane.volume.HostPath;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -61,6 +63,54 @@ final class PathAttachmentTest {
             assertEquals(0x040002, host.nextEvent());
             assertEquals(1, host.admin.call(log(0x04, 0, 4096)).data().getInt(0));
             assertEquals(4096, host.identify(0).getLong(0));
+        }
+    }
+
+    private static ByteBuffer identifyNamespace() {
+        return entry(0x06, 0, 1, 4096);
+    }
+
+    @Test
+    void anInaccessiblePathReportsNoSizeAndAsksForAScanWhenItReturns() throws IOException {
+        try (RawHost host = new RawHost(server, volume, false)) {
+            server.failure = Optional.of(ErrorCode.UNAVAILABLE);
+            volume.attached().getFirst().lose();
+            assertEquals(ANA_CHANGED, host.nextEvent());
+            assertEquals(INACCESSIBLE, host.admin.call(identifyNamespace()).status());
+
+            server.failure = Optional.empty();
+            long first = host.nextEvent();
+            assertEquals(Set.of(ANA_CHANGED, 0x040002L), Set.of(first, host.nextEvent()));
+            assertEquals(2048, host.identify(0).getLong(0));
+        }
+    }
+
+    @Test
+    void reportsTheSizeOfACurrentRouteEvenIfTheFirstBlockIsDamaged() throws IOException {
+        try (RawHost host = new RawHost(server, volume, false)) {
+            volume.steering().failure.set(ErrorCode.CORRUPT);
+            volume.steering().failing = true;
+            volume.steering().replies =
+                    reply -> {
+                        volume.disk().resize(2 << 20);
+                        reply.run();
+                    };
+            assertEquals(4096, host.identify(0).getLong(0));
+        }
+    }
+
+    @Test
+    void aPathThatLosesItsRouteDuringIdentifyReportsNoSize() throws IOException {
+        Queue<Runnable> replies = new ConcurrentLinkedQueue<>();
+        try (RawHost host = new RawHost(server, volume, false)) {
+            volume.steering().replies = replies::add;
+            host.admin.send(identifyNamespace());
+            Await.until(() -> replies.size() == 1);
+            volume.attached().getFirst().lose();
+            assertEquals(INACCESSIBLE, host.admin.response().status());
+
+            volume.loop().submit(replies.remove()).syncUninterruptibly();
+            assertEquals(9, host.admin.call(entry(0x18, 9, 0, 0)).id(), "no second reply");
         }
     }
 

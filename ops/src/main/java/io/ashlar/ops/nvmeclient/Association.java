@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * The connections between a host and one controller. They end together. Thread-safe, but methods
@@ -140,13 +141,18 @@ final class Association {
      * gives up the controller if such a command fails.
      */
     void whenDone(Command command, Runnable action) {
+        whenDone(command, _ -> false, action);
+    }
+
+    /** Like {@link #whenDone(Command, Runnable)}, but does nothing after a harmless failure. */
+    void whenDone(Command command, Predicate<Status> harmless, Runnable action) {
         CompletableFuture<?> _ =
                 submit(0, command)
                         .thenAcceptAsync(
                                 status -> {
                                     if (status.succeeded()) {
                                         action.run();
-                                    } else {
+                                    } else if (!harmless.test(status)) {
                                         close();
                                     }
                                 },

@@ -168,12 +168,15 @@ public final class Controller implements AutoCloseable {
                 });
     }
 
+    /** Like Linux, keeps the namespace as it is if the path cannot describe it now. */
     private void identifyAgain() {
         Namespace old = namespace;
         Command identify = Command.identify(0, old.id());
         ByteBuffer data = Fields.of(identify.fromController);
         association.whenDone(
-                identify, () -> namespace = Namespace.decode(old.id(), old.uuid(), data));
+                identify,
+                Status::isPathError,
+                () -> namespace = Namespace.decode(old.id(), old.uuid(), data));
     }
 
     private Command anaLog() {

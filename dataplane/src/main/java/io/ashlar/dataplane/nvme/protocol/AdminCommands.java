@@ -26,6 +26,11 @@ public final class AdminCommands {
         /** Returns the data structure of an Identify command, or empty if it is not supported. */
         Optional<byte[]> identify(int structure, long namespace);
 
+        /** Passes to {@code reply} whether {@link #identify} has the namespace's current size. */
+        default void checkSize(Consumer<Boolean> reply) {
+            reply.accept(true);
+        }
+
         /** Returns how many I/O queues the host may connect. */
         int ioQueueCount();
 
@@ -102,7 +107,7 @@ public final class AdminCommands {
         return properties.isReady();
     }
 
-    /** Executes a command. Only event requests and log pages may complete later. */
+    /** Executes a command. Only event requests, log pages and Identify may complete later. */
     public void execute(Command command) {
         Status status = command.validate();
         if (status != Status.SUCCESS) {
@@ -117,7 +122,7 @@ public final class AdminCommands {
             switch (command.opcode()) {
                 case EVENT_REQUEST -> events.requested(command.id());
                 case GET_LOG_PAGE -> getLogPage(command);
-                case IDENTIFY -> complete(command, identify(command));
+                case IDENTIFY -> identify(command);
                 case GET_FEATURES -> complete(command, features.get(command));
                 case SET_FEATURES -> complete(command, features.set(command));
                 case ABORT -> complete(command, NOT_ABORTED);
@@ -130,12 +135,24 @@ public final class AdminCommands {
         completer.complete(command.id(), completion);
     }
 
-    private Completion identify(Command command) {
+    private void identify(Command command) {
         int structure = command.bits(10, 0, 8);
         if (Identify.describesNamespace(structure)
                 && command.namespace() != Capabilities.NAMESPACE_ID) {
-            return Completion.of(Status.INVALID_NAMESPACE);
+            complete(command, Completion.of(Status.INVALID_NAMESPACE));
+        } else if (structure == Identify.NAMESPACE) {
+            subsystem.checkSize(current ->
+                    complete(
+                            command,
+                            current
+                                    ? identified(command, structure)
+                                    : Completion.of(Status.ANA_INACCESSIBLE)));
+        } else {
+            complete(command, identified(command, structure));
         }
+    }
+
+    private Completion identified(Command command, int structure) {
         return subsystem
                 .identify(structure, command.namespace())
                 .map(data -> command.read(data, 0, Identify.BYTES))

@@ -10,8 +10,8 @@ import java.util.UUID;
 public final class Identify {
 
     static final int BYTES = 4096;
+    static final int NAMESPACE = 0x00;
 
-    private static final int NAMESPACE = 0x00;
     private static final int CONTROLLER = 0x01;
     private static final int ACTIVE_NAMESPACES = 0x02;
     private static final int NAMESPACE_IDENTIFIERS = 0x03;
