@@ -45,12 +45,13 @@ class PackageIT {
         Path debian = DebianPackage.current();
         try (Machines machines = Machines.start("install", MACHINES)) {
             long begin = System.nanoTime();
-            install(machines, debian);
+            install(machines, debian, () -> bootsBeforeTheCluster(machines));
             try (Writer writer = writer(machines)) {
                 long taken = Duration.ofNanos(System.nanoTime() - begin).toSeconds();
                 System.out.println("from the first command to a served volume: " + taken + " s");
                 bringsWhatItNeeds(machines);
 
+                staysInstalledUnderAnAttachedDisk(machines);
                 for (int machine = 1; machine <= REPLACED; machine++) {
                     removeAndInstall(machines, machine);
                     writer.awaitMore(WRITES, LIMIT);
@@ -61,6 +62,82 @@ class PackageIT {
             }
             obeysThePolicyAtAnUpgrade(machines);
             purgeKeepsKeys(machines);
+        }
+    }
+
+    /**
+     * Repeats the end of a boot, with all units and the manual's mount. The commands that need the
+     * kernel's driver run in {@code ops/guest-test attach-unit}.
+     */
+    private static void bootsBeforeTheCluster(Machines machines) {
+        blocks("clients.md", "Mount a volume at boot").getFirst().stream()
+                .filter(command -> command.startsWith("echo "))
+                .forEach(command -> machines.run(1, command));
+        // In a container, systemd ignores the lines of /etc/fstab that name a device.
+        machines.run(1, "sed -i 's|^/dev/nbd0 /srv/db ext4|none /srv/db tmpfs|' /etc/fstab");
+        machines.run(1, "systemctl enable ashlar-attach@db ashlar-runner ashlar-api");
+        String boot = " multi-user.target remote-fs.target systemd-user-sessions.service";
+        machines.run(1, "systemctl stop" + boot + " && test -e /run/nologin");
+        machines.run(1, "timeout 60 systemctl start" + boot + " && ! test -e /run/nologin");
+        String jobs = machines.run(1, "systemctl list-jobs --no-legend");
+        assertTrue(
+                jobs.contains("ashlar-attach@db.service") && jobs.contains("srv-db.mount"), jobs);
+        machines.run(1, "systemctl stop srv-db.mount && sed -i /ashlar/d /etc/fstab");
+        machines.run(1, "systemctl disable --now ashlar-attach@db ashlar-runner ashlar-api");
+    }
+
+    /**
+     * A container has no NBD driver. So {@code sleep} replaces the attach process, and a file in
+     * {@code /sys/block} describes a device, which then cannot be detached.
+     */
+    private static void staysInstalledUnderAnAttachedDisk(Machines machines) {
+        machines.run(
+                1,
+                """
+                set -e
+                mount -t tmpfs tmpfs /sys/block
+                mkdir /sys/block/nbd4242 /run/systemd/system/ashlar-attach@db.service.d
+                echo ashlar:db:7 >/sys/block/nbd4242/backend
+                printf '%s\\n' [Service] Type=exec ExecStartPre= ExecStart= 'ExecStart=sleep 1d' \\
+                  >/run/systemd/system/ashlar-attach@db.service.d/test.conf
+                systemctl daemon-reload
+                systemctl start ashlar-attach@db
+                systemctl restart ashlar-attach@db
+                """);
+        String failedStops =
+                "journalctl --sync; journalctl -u ashlar-attach@db | grep -c 'Control process exited' || true";
+        assertEquals("0\n", machines.run(1, failedStops));
+
+        String refusal = machines.run(1, "! apt remove -y ashlar 2>&1");
+        assertTrue(refusal.contains("a volume is attached as /dev/nbd4242"), refusal);
+        assertEquals("1\n", machines.run(1, failedStops));
+        machines.run(1, "systemctl is-active ashlar-server");
+        untilItSucceeds(machines, "systemctl is-active ashlar-attach@db");
+        machines.run(1, "echo ashlar:db2:8 >/sys/block/nbd4242/backend");
+    }
+
+    @Test
+    @Tag("full")
+    void passesLintian() {
+        Program.require("lintian", "lintian");
+        Program.run(
+                Duration.ofMinutes(10),
+                "lintian",
+                "--fail-on=error,warning",
+                DebianPackage.current().toString());
+    }
+
+    /** The installed files stay unchanged, even if the JVM needs another start-up cache. */
+    @Test
+    @Tag("full")
+    void trainsOutsideThePackagesFiles() {
+        try (Machines machines = Machines.start("train", 1)) {
+            machines.bring(1, DebianPackage.current());
+            machines.run(1, "dpkg --unpack ashlar_*.deb && touch /usr/lib/ashlar/lib/*.jar");
+            machines.run(1, "dpkg --configure ashlar && test -s /var/cache/ashlar/ashlar.aot");
+            machines.run(1, "ASHLAR_JAVA_OPTS=-XX:AOTMode=on ashlar --version");
+            assertEquals("", machines.run(1, "dpkg --verify ashlar"));
+            machines.run(1, "apt remove -y ashlar && ! test -e /var/cache/ashlar");
         }
     }
 
@@ -97,7 +174,9 @@ class PackageIT {
         String before = machines.run(1, started);
         machines.run(1, "printf '#!/bin/sh\\nexit 101\\n' >policy-rc.d");
         machines.run(1, "install policy-rc.d /usr/sbin");
+        machines.run(1, "dpkg-statoverride --add ashlar root 700 /var/lib/ashlar");
         machines.run(1, "dpkg --install ashlar_*.deb && rm /usr/sbin/policy-rc.d");
+        assertEquals("ashlar root 700\n", machines.run(1, "stat -c '%U %G %a' /var/lib/ashlar"));
         assertEquals(before, machines.run(1, started));
     }
 
@@ -105,10 +184,12 @@ class PackageIT {
         machines.run(1, "echo secret >/etc/ashlar/master.key && apt purge -y ashlar");
         assertEquals("master.key\n", machines.run(1, "ls /etc/ashlar"));
         machines.run(1, "test -d /var/lib/ashlar/server");
+        assertEquals("", machines.run(1, "find /etc/systemd /var/cache -name 'ashlar*'"));
     }
 
-    private static void install(Machines machines, Path debian) {
-        List<List<String>> steps = steps();
+    /** {@code alone} runs while only the first machine is installed, so there is no quorum. */
+    private static void install(Machines machines, Path debian, Runnable alone) {
+        List<List<String>> steps = blocks("install.md", "The steps");
         assertEquals(2, steps.size(), steps::toString);
         assertTrue(steps.getFirst().size() <= COMMANDS, steps::toString);
         for (int machine = 1; machine <= MACHINES; machine++) {
@@ -119,16 +200,19 @@ class PackageIT {
                         command.replace("--address 10.0.0.1", "--address 10.0.0." + machine)
                                 .replace("ashlar_VERSION_amd64.deb", debian.getFileName() + ""));
             }
+            if (machine == 1) {
+                alone.run();
+            }
         }
         // As the page says, these commands fail until the daemons have connected to each other.
         steps.getLast().forEach(command -> untilItSucceeds(machines, command));
     }
 
-    /** Returns the lines of each command block. */
-    private static List<List<String>> steps() {
+    /** Returns the lines of each command block in a section of the manual. */
+    private static List<List<String>> blocks(String file, String heading) {
         try {
-            String page = Files.readString(Path.of("docs", "install.md"));
-            String section = page.split("\n## The steps\n", 2)[1].split("\n## ", 2)[0];
+            String page = Files.readString(Path.of("docs", file));
+            String section = page.split("\n## " + heading + "\n", 2)[1].split("\n## ", 2)[0];
             return BLOCK.matcher(section)
                     .results()
                     .map(block -> block.group(1).lines().toList())
@@ -157,13 +241,14 @@ class PackageIT {
     /** Checks the bundled Java runtime, its AOT cache, the licences and the systemd units. */
     private static void bringsWhatItNeeds(Machines machines) {
         machines.run(1, "! command -v java");
+        machines.run(1, "dpkg-deb --info ashlar_*.deb md5sums | (cd / && md5sum --quiet --check)");
         machines.run(1, "ASHLAR_JAVA_OPTS=-XX:AOTMode=on ashlar --version");
         machines.run(1, "test -s /usr/lib/ashlar/runtime/legal/java.base/LICENSE");
         machines.run(1, "test -s /usr/lib/ashlar/licences/LGPL-2.1.txt");
         machines.run(1, "systemctl is-active ashlar-metadata ashlar-server");
         machines.run(1, "test \"$(stat -c %U /var/lib/ashlar/server)\" = ashlar");
         machines.run(1, "! test -e /bin/kill && systemctl reload ashlar-metadata ashlar-server");
-        machines.run(1, "systemctl show --property Wants ashlar-attach@demo | grep remote-fs-pre");
+        machines.run(1, "zgrep -F 'ashlar volume create NAME' /usr/share/man/man1/ashlar.1.gz");
         machines.run(1, "install -d -o ashlar /var/lib/ashlar/backups");
         machines.run(1, "systemctl enable --now ashlar-runner");
         machines.run(1, "ashlar backup schedule demo --every 1w --store /var/lib/ashlar/backups");
@@ -180,13 +265,16 @@ class PackageIT {
 
     /** Also enables the Prometheus exporter, which needs Java modules that nothing else uses. */
     private static void removeAndInstall(Machines machines, int machine) {
-        machines.run(machine, "apt remove -y ashlar");
+        machines.run(machine, blocks("install.md", "Files and units").getFirst().getFirst());
+        machines.run(machine, "apt remove -y ashlar && ! test -e /usr/lib/ashlar");
         machines.run(machine, "echo metrics = 127.0.0.1:9500 >>/etc/ashlar/metadata.conf");
         machines.run(machine, "! grep -sx java /proc/[0-9]*/comm | grep java");
         machines.run(machine, "! command -v ashlar && ls /var/lib/ashlar/server");
         machines.run(machine, "apt install ./ashlar_*.deb");
-        machines.run(machine, "systemctl enable --now --no-block ashlar-metadata ashlar-server");
         awaitRedundancy(machines, machine);
+        assertEquals("2755\n", machines.run(machine, "stat -c %a /etc/ashlar"));
+        machines.run(
+                machine, "! systemctl is-enabled ashlar-api && ! systemctl is-active ashlar-api");
         machines.run(
                 machine,
                 "exec 3<>/dev/tcp/127.0.0.1/9500 && printf 'GET /metrics HTTP/1.0\\r\\n\\r\\n' >&3"
@@ -199,7 +287,7 @@ class PackageIT {
         Path current = DebianPackage.current();
         Path earlier = DebianPackage.earlier();
         try (Machines machines = Machines.start("upgrade", MACHINES)) {
-            install(machines, earlier);
+            install(machines, earlier, () -> {});
             try (Writer writer = writer(machines)) {
                 String version = "dpkg-query --show --showformat '${Version}' ashlar";
                 String before = machines.run(1, version);
