@@ -89,7 +89,8 @@ public record NvmeReport(
         return """
         published %s to %s%s
 
-        On that host, connect everything that is published to it:
+        If that host runs the service ashlar-nvme, it connects by itself.
+        Otherwise, connect everything that is published to it:
         %s
         or connect only this disk, once for each path:
         %s
@@ -121,9 +122,10 @@ public record NvmeReport(
                 .orElse("");
     }
 
+    /** With its default timeout, Linux removes a path for good during a slow reboot. */
     private String options(String address) {
         HostPort server = HostPort.parse(address);
-        return "-t tcp -a %s -s %d -q %s"
+        return "-t tcp -a %s -s %d -q %s --ctrl-loss-tmo -1"
                 .formatted(quoted(server.host()), server.port(), quoted(host));
     }
 

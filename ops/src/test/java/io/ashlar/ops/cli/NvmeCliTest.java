@@ -150,9 +150,9 @@ class NvmeCliTest implements MetadataClient {
         String text = succeeds("volume publish db --host " + HOST);
 
         String device = "/dev/disk/by-id/nvme-uuid." + DB.namespaceUuid();
-        assertContains("  nvme connect-all -t tcp -a ::1 -s 4420 -q " + HOST + "\n", text);
-        assertContains(
-                "  nvme connect -t tcp -a ::1 -s 4420 -q " + HOST + " -n " + DB + "\n", text);
+        String options = "-t tcp -a ::1 -s 4420 -q " + HOST + " --ctrl-loss-tmo -1";
+        assertContains("  nvme connect-all " + options + "\n", text);
+        assertContains("  nvme connect " + options + " -n " + DB + "\n", text);
         assertContains(device, text);
         JsonNode again = json("volume publish db --json --host " + HOST);
         assertEquals(DB.toString(), again.path("subsystem").asText());
@@ -168,7 +168,7 @@ class NvmeCliTest implements MetadataClient {
 
         String text = succeeds("volume publish db --host " + HOST);
 
-        assertContains("-q " + HOST + " -n " + DB + ":p3\n", text);
+        assertContains("-q " + HOST + " --ctrl-loss-tmo -1 -n " + DB + ":p3\n", text);
         assertContains("nvme disconnect", text);
         JsonNode shown = json("-o json volume show db");
         assertEquals(HOST, shown.at("/publications/0/node").asText());
@@ -180,7 +180,9 @@ class NvmeCliTest implements MetadataClient {
 
     @Test
     void anNqnIsQuotedForTheShell() {
-        assertContains("-q 'nqn.a;b'\\''c'\n", succeeds("volume publish db --host nqn.a;b'c"));
+        assertContains(
+                "-q 'nqn.a;b'\\''c' --ctrl-loss-tmo -1\n",
+                succeeds("volume publish db --host nqn.a;b'c"));
     }
 
     @Test
