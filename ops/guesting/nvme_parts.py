@@ -40,13 +40,17 @@ class Programs:
         self._stamp.unlink(missing_ok=True)
         self.image.unlink(missing_ok=True)
         with tempfile.TemporaryDirectory(dir=DIRECTORY) as scratch:
-            apt, root = parts.Apt(pathlib.Path(scratch, "apt")), pathlib.Path(scratch, "root")
-            apt.do("apt-get", "install", "-q", "-y", "--download-only", "--no-install-recommends",
-                   *self.packages)
-            for package in apt.directory.glob("cache/archives/*.deb"):
-                run("dpkg-deb", "-x", package, root)
+            root = pathlib.Path(scratch, "root")
+            self._fill(root)
             run("mkfs.ext4", "-q", "-O", "^has_journal", "-d", root, self.image, "1G")
         self._stamp.write_text(self._contents, encoding="utf-8")
+
+    def _fill(self, root: pathlib.Path) -> None:
+        apt = parts.Apt(root.with_name("apt"))
+        apt.do("apt-get", "install", "-q", "-y", "--download-only", "--no-install-recommends",
+               *self.packages)
+        for package in apt.directory.glob("cache/archives/*.deb"):
+            run("dpkg-deb", "-x", package, root)
 
     @property
     def _stamp(self) -> pathlib.Path:
@@ -57,6 +61,18 @@ class Programs:
         return " ".join((parts.RELEASE, *self.packages))
 
 
+class InstalledSystem(Programs):
+    """A Debian system that can boot. Only root can create it."""
+
+    def _fill(self, root: pathlib.Path) -> None:
+        run("mmdebstrap", "--variant=apt", f"--include={','.join(self.packages)}",
+            "--dpkgopt=force-unsafe-io", "--dpkgopt=path-exclude=/usr/share/locale/*",
+            '--customize-hook=chroot "$1" systemctl enable systemd-networkd',
+            parts.RELEASE, root, parts.archive(), limit=900)
+
+
+SYSTEMD = InstalledSystem(
+    "systemd", ("systemd-sysv", "udev", "kmod", "login", "nvme-cli", "e2fsprogs"))
 BASIC = Programs("basic", ("nvme-cli", "e2fsprogs"))
 # The packages after xfsprogs are for blktests.
 EXTENDED = Programs(

@@ -33,12 +33,13 @@ def recipe(start, **values):
 class Stage:
     """What a scenario is given."""
 
-    def __init__(self, name, cluster, directory, quick, sabotaged, say, kernel, faults):
+    def __init__(self, name, cluster, directory, quick, sabotaged, say, kernel, faults,
+                 steps=()):
         self.volume, self.cluster, self.directory, self.quick = name, cluster, directory, quick
         self.sabotaged = sabotaged
         self.patience = SABOTAGED_SECONDS if sabotaged else RETURN_SECONDS
         self.say = say
-        self.kernel, self.faults = kernel, faults
+        self.kernel, self.faults, self.steps = kernel, faults, steps
 
     def address(self, server):
         host, port = self.cluster.env["nbd"][server].removeprefix("nbd://").rsplit(":", 1)

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Runs {@code ops/guest-test}: virtual machines must stay attached while their servers are killed.
  * They use qemu's NBD driver, Linux's NBD and NVMe drivers, and the CSI node plugin. A late NVMe
- * write must have no effect. Logs are kept in {@code target/guest-test}.
+ * write must have no effect, and a host with systemd must outlast an outage. Logs are kept in
+ * {@code target/guest-test}.
  */
 @Tag("long")
 @Tag("exclusive")
@@ -20,7 +21,7 @@ class GuestIT {
 
     /** They share one cluster. {@code .ci/release} runs all scenarios, without {@code --quick}. */
     private static final List<String> SCENARIOS =
-            List.of("csi-node", "nvme", "kernel-driver", "qemu-disk");
+            List.of("csi-node", "nvme", "host-outage", "kernel-driver", "qemu-disk");
 
     @Test
     void clientsStayAttachedWhileServersDie() {
@@ -29,7 +30,7 @@ class GuestIT {
                 "root".equals(System.getProperty("user.name")),
                 "only root can create network namespaces");
         Program.requireFile(
-                Path.of("target", "guest-nvme", "basic.fetched"),
+                Path.of("target", "guest-nvme", "systemd.fetched"),
                 "the guest's kernel and programs: run ops/guest-test --fetch");
         String script = Path.of("guest-test").toAbsolutePath().toString();
         List<String> command =
