@@ -206,6 +206,7 @@ final class BackupCreation {
                         baseline.timeline(),
                         baseline.isFull(),
                         savedBytes,
-                        source.blockBytes()));
+                        source.blockBytes(),
+                        source.labels()));
     }
 }

@@ -3,6 +3,7 @@ package io.ashlar.ops.backup;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.model.SnapshotRow;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -27,6 +28,11 @@ interface BackupSource {
 
     /** The volume's logical block size. */
     int blockBytes();
+
+    /** The volume's labels. */
+    default Map<String, String> labels() {
+        return Map.of();
+    }
 
     SnapshotRow snapshot();
 

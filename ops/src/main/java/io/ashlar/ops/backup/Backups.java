@@ -14,6 +14,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -198,6 +199,32 @@ public final class Backups implements AutoCloseable {
         return new Listing(
                 all.stream().flatMap(roots -> roots.readable().stream()).map(Root::backup).toList(),
                 all.stream().flatMap(roots -> roots.unreadable().stream()).toList());
+    }
+
+    /**
+     * Lists all readable backups with their labels, the oldest of each volume first.
+     *
+     * @param problems receives a description of each damaged backup, and of each volume whose
+     *     backups have another key
+     */
+    @Internal
+    public List<LabelledBackup> listLabelled(Consumer<String> problems) {
+        List<LabelledBackup> all = new ArrayList<>();
+        for (VolumeStore store : stores(Optional.empty()).toList()) {
+            try {
+                Roots roots = Roots.read(store);
+                roots.unreadable().forEach(root -> problems.accept(root.description()));
+                for (Root root : roots.readable()) {
+                    all.add(new LabelledBackup(root.backup(), root.extension().labels()));
+                }
+            } catch (StorageException e) {
+                if (e.code() != ErrorCode.INVALID && e.code() != ErrorCode.CORRUPT) {
+                    throw e;
+                }
+                problems.accept(String.valueOf(e.getMessage()));
+            }
+        }
+        return all;
     }
 
     /** Returns a volume's backup with this name, or its newest backup. */

@@ -5,6 +5,7 @@ import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.ops.attach.BulkClient;
 import java.io.Reader;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** A snapshot that is read from a cluster's servers. */
@@ -22,6 +23,11 @@ record ClusterSnapshot(ClusterId cluster, SnapshotSource source) implements Back
     @Override
     public int blockBytes() {
         return source.volume().volume().blockBytes();
+    }
+
+    @Override
+    public Map<String, String> labels() {
+        return source.volume().volume().labels();
     }
 
     @Override

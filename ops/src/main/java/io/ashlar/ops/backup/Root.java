@@ -1,17 +1,20 @@
 package io.ashlar.ops.backup;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.VolumeRow;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -30,11 +33,19 @@ record Root(Backup backup, Extension extension) {
      * @param full whether the backup shares no data with an earlier one
      * @param savedBytes in a checkpoint, the offset below which the map is complete
      * @param blockBytes the volume's logical block size; 0 stands for 512
+     * @param labels the volume's labels
      */
-    record Extension(long sequence, int timeline, boolean full, long savedBytes, int blockBytes) {
-        static final Extension NONE = new Extension(0, 0, false, 0, 0);
+    record Extension(
+            long sequence,
+            int timeline,
+            boolean full,
+            long savedBytes,
+            int blockBytes,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> labels) {
+        static final Extension NONE = new Extension(0, 0, false, 0, 0, Map.of());
 
         Extension {
+            labels = Labels.sorted(Objects.requireNonNullElse(labels, Map.of()));
             blockBytes = blockBytes == 0 ? VolumeRow.DEFAULT_BLOCK_BYTES : blockBytes;
         }
     }

@@ -10,6 +10,7 @@ import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.ops.action.BackupChecks;
 import io.ashlar.ops.action.BackupCreation;
 import io.ashlar.ops.action.BackupRestore;
+import io.ashlar.ops.action.ClaimBackups;
 import io.ashlar.ops.action.Progress;
 import io.ashlar.ops.action.RewriteRequest;
 import io.ashlar.ops.action.VolumeCreation;
@@ -30,6 +31,7 @@ import io.ashlar.ops.report.BackupReleaseReport;
 import io.ashlar.ops.report.BackupRetentionReport;
 import io.ashlar.ops.report.BackupTablesReport;
 import io.ashlar.ops.report.BackupsReport;
+import io.ashlar.ops.report.ClaimBackupsReport;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.RestoreReport;
 import java.io.IOException;
@@ -146,6 +148,27 @@ final class BackupCommands {
                                     listing.backups().stream().map(BackupCommands::row).toList(),
                                     BackupChecks.unreadable(listing)),
                             rows(backups.holds(volume)));
+                });
+    }
+
+    @Command(name = "claims", description = "Lists the backups of Kubernetes claims.")
+    void claims(
+            @Parameters(
+                            arity = "0..1",
+                            paramLabel = "NAMESPACE[/CLAIM]",
+                            description = "One namespace or claim; by default, all in the store.")
+                    Optional<String> filter,
+            @Mixin StoreOptions store) {
+        run(
+                store,
+                backups -> {
+                    ClaimBackupsReport report = ClaimBackups.read(backups, warnings).report(filter);
+                    if (report.backups().isEmpty()) {
+                        warnings.accept(
+                                "this store has no backup of "
+                                        + filter.map(text -> "'" + text + "'").orElse("a claim"));
+                    }
+                    return report;
                 });
     }
 

@@ -8,6 +8,24 @@ import java.util.Optional;
 public final class SampleBackups {
     private SampleBackups() {}
 
+    /** Returns the description of a backup of the volume {@code pvc-ID} that is in no store. */
+    public static Backup describe(long volumeId, String name, long atMillis) {
+        return new Backup(
+                1,
+                "cluster",
+                "pvc-" + volumeId,
+                volumeId,
+                name,
+                1,
+                atMillis,
+                1 << 20,
+                0,
+                0,
+                "",
+                false,
+                new Place("pack", 0, 1));
+    }
+
     /** Opens a store, and makes backups of the volume "db" with these names. */
     public static Backups create(Path store, String... names) {
         return create(store, Optional.empty(), names);

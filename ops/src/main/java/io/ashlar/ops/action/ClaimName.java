@@ -1,0 +1,36 @@
+package io.ashlar.ops.action;
+
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Names a Kubernetes PersistentVolumeClaim. The CSI driver records it in the labels of the claim's
+ * volume, and so do the volume's backups.
+ */
+public record ClaimName(String namespace, String name) {
+
+    private static final String NAMESPACE_LABEL = "csi.ashlar.io/namespace";
+    private static final String NAME_LABEL = "csi.ashlar.io/claim";
+    private static final String CLASS_LABEL = "csi.ashlar.io/storage-class";
+
+    /** Returns the claim that the labels of a volume or backup name. */
+    public static Optional<ClaimName> of(Map<String, String> labels) {
+        String namespace = labels.get(NAMESPACE_LABEL);
+        String name = labels.get(NAME_LABEL);
+        return namespace == null || name == null
+                ? Optional.empty()
+                : Optional.of(new ClaimName(namespace, name));
+    }
+
+    /** Returns the labels of the claim's volume. An empty {@code storageClass} is left out. */
+    public Map<String, String> labels(String storageClass) {
+        return storageClass.isEmpty()
+                ? Map.of(NAMESPACE_LABEL, namespace, NAME_LABEL, name)
+                : Map.of(NAMESPACE_LABEL, namespace, NAME_LABEL, name, CLASS_LABEL, storageClass);
+    }
+
+    @Override
+    public String toString() {
+        return namespace + "/" + name;
+    }
+}
