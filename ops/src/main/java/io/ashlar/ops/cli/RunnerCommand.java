@@ -60,20 +60,33 @@ final class RunnerCommand implements Runnable {
         HangupSignal.reads(tls.stream().toList());
         Scraped endpoint = new Scraped(metrics);
         String chosen = name.orElseGet(RunnerCommand::hostName);
-        Runner runner = Runner.start(chosen, session.namedGroup(), tls);
-        try {
-            runner.awaitRegistered();
-        } catch (InterruptedException e) {
-            runner.close();
-            Thread.currentThread().interrupt();
+        Optional<Runner> registered =
+                endpoint.start(
+                        "the metadata group has not registered the runner",
+                        () -> register(chosen, tls));
+        if (registered.isEmpty()) {
             return;
         }
+        Runner runner = registered.get();
         CertificateReporter.during(
                 new DaemonName(DaemonName.Kind.RUNNER, chosen),
                 session.namedGroup(),
                 tls,
                 Optional.empty(),
                 () -> endpoint.serve("runner " + chosen, readyFile, runner, runner::exportMetrics));
+    }
+
+    /** Starts a runner and waits until it is registered; empty if the thread is interrupted. */
+    private Optional<Runner> register(String chosen, Optional<TlsFiles> tls) {
+        Runner runner = Runner.start(chosen, session.namedGroup(), tls);
+        try {
+            runner.awaitRegistered();
+            return Optional.of(runner);
+        } catch (InterruptedException e) {
+            runner.close();
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        }
     }
 
     private static String hostName() {
