@@ -139,7 +139,8 @@ public final class BackupRestore {
         int blockBytes = blockSize.orElseGet(() -> backups.blockBytes(backup));
         Optional<VolumeRow> existing = cluster.findVolume(name);
         if (existing.isEmpty()) {
-            return toNewVolume(name, request, () -> create(name, policy, blockBytes, labels));
+            return toNewVolume(
+                    name, request, () -> create(name, backup.size(), policy, blockBytes, labels));
         }
         VolumeRewrite rewrite = new VolumeRewrite(cluster, existing.get(), warnings);
         OverwritePolicy options =
@@ -162,6 +163,18 @@ public final class BackupRestore {
                 request.id(),
                 name,
                 () -> rewrite.run(content, request, options));
+    }
+
+    /** Restores to a new volume of at least {@code minimumBytes}, and deletes it if that fails. */
+    void toLargerVolume(
+            String name,
+            RewriteRequest request,
+            long minimumBytes,
+            VolumePolicy policy,
+            Map<String, String> labels) {
+        long size = Math.max(minimumBytes, backup.size());
+        int blockBytes = backups.blockBytes(backup);
+        toNewVolume(name, request, () -> create(name, size, policy, blockBytes, labels));
     }
 
     /** The command that created a volume for this backup may be repeated as it was. */
@@ -244,7 +257,11 @@ public final class BackupRestore {
     }
 
     private VolumeRow create(
-            String name, VolumePolicy policy, int blockBytes, Map<String, String> labels) {
+            String name,
+            long sizeBytes,
+            VolumePolicy policy,
+            int blockBytes,
+            Map<String, String> labels) {
         if (backup.encrypted() && policy.key().isEmpty()) {
             throw new StorageException(
                     ErrorCode.INVALID,
@@ -252,7 +269,7 @@ public final class BackupRestore {
                             .formatted(backup.volume()));
         }
         return new VolumeCreation(cluster, labels)
-                .create(name, backup.size(), 0, policy, blockBytes)
+                .create(name, sizeBytes, 0, policy, blockBytes)
                 .volume();
     }
 

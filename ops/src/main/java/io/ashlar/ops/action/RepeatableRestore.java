@@ -6,6 +6,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -67,6 +68,28 @@ public final class RepeatableRestore {
         }
         markRestored(cluster, name, request.id());
         return kept;
+    }
+
+    /**
+     * Restores to a new volume of at least {@code minimumBytes}. If an earlier attempt has left a
+     * {@linkplain #isRestoring partly restored} volume, the caller must have deleted it.
+     */
+    public void create(
+            String name, long minimumBytes, VolumePolicy policy, Map<String, String> labels) {
+        Map<String, String> all = new HashMap<>(labels);
+        all.put(RESTORING, request.id().toString());
+        restore.toLargerVolume(name, request, minimumBytes, policy, all);
+        markRestored(cluster, name, request.id());
+    }
+
+    /** Whether the request with this id has created the volume, and has not completed it. */
+    public static boolean isRestoring(UUID request, VolumeRow volume) {
+        return request.toString().equals(volume.labels().get(RESTORING));
+    }
+
+    /** Whether the request with this id has created the volume and completed it. */
+    public static boolean hasRestored(UUID request, VolumeRow volume) {
+        return request.toString().equals(volume.labels().get(RESTORED_BY));
     }
 
     /** Replaces the label of a new volume whose restore is complete. */

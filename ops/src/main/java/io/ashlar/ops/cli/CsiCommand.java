@@ -10,12 +10,14 @@ import io.ashlar.ops.csi.CsiCluster;
 import io.ashlar.ops.csi.Driver;
 import io.ashlar.ops.csi.Driver.Mode;
 import io.ashlar.ops.csi.Driver.Way;
+import io.ashlar.ops.csi.DriverOptions;
 import io.ashlar.ops.daemon.Daemon;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code ashlar csi}: runs the CSI driver for Kubernetes. */
@@ -121,6 +123,8 @@ final class CsiCommand implements Runnable {
                             + "\"true\"'. It is read for each new volume, whose key its first key wraps.")
     private Optional<Path> masterKey = Optional.empty();
 
+    @Mixin private CsiOptions further = new CsiOptions();
+
     CsiCommand(Session session) {
         this.session = session;
     }
@@ -134,6 +138,7 @@ final class CsiCommand implements Runnable {
         if (zone.isPresent() && !topology) {
             throw invalid("--zone needs --topology");
         }
+        DriverOptions resolved = further.resolve(mode, System.getenv());
         Rpc rpc =
                 ServiceLoader.load(Rpc.class)
                         .findFirst()
@@ -144,7 +149,8 @@ final class CsiCommand implements Runnable {
         Supplier<MasterKeys> keys = () -> masterKey.map(MasterKeys::open).orElse(MasterKeys.NONE);
         try (MetadataClient metadata = session.lazyClient()) {
             CsiCluster cluster = new CsiCluster(metadata, session::tls);
-            Driver driver = Driver.start(rpc, socket, cluster, keys, mode, topology, options);
+            Driver driver =
+                    Driver.start(rpc, socket, cluster, keys, mode, topology, options, resolved);
             Daemon.serve("CSI driver at " + socket, readyFile, driver);
         }
     }

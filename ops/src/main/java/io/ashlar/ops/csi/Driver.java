@@ -1,5 +1,6 @@
 package io.ashlar.ops.csi;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.error.ErrorCode;
@@ -7,6 +8,8 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.rpc.Rpc;
 import io.ashlar.ops.csi.message.IdentityCalls.Nothing;
 import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -66,8 +69,10 @@ public final class Driver implements AutoCloseable {
 
     private final Rpc.Server server;
     private final Optional<Disks> disks;
+    private final List<Runnable> backgroundStops;
 
-    private Driver(Rpc.Server server, Optional<Disks> disks) {
+    private Driver(Rpc.Server server, Optional<Disks> disks, List<Runnable> backgroundStops) {
+        this.backgroundStops = backgroundStops;
         this.server = server;
         this.disks = disks;
     }
@@ -106,12 +111,28 @@ public final class Driver implements AutoCloseable {
             Mode mode,
             boolean topology,
             NodeOptions options) {
+        return start(rpc, socket, cluster, keys, mode, topology, options, DriverOptions.NONE);
+    }
+
+    /** Like the other {@code start}, with the options for claims, backups and trims. */
+    @Internal
+    public static Driver start(
+            Rpc rpc,
+            Path socket,
+            Cluster cluster,
+            Supplier<MasterKeys> keys,
+            Mode mode,
+            boolean topology,
+            NodeOptions options,
+            DriverOptions further) {
+        List<Runnable> stops = new ArrayList<>();
         Zones zones = new Zones(cluster, topology);
         Methods methods = new Methods();
         new Identity(mode != Mode.NODE, zones).addTo(methods);
         if (mode != Mode.NODE) {
             OperationLocks locks = new OperationLocks();
-            new Volumes(cluster, zones, keys, locks).addTo(methods);
+            Claims claims = claims(cluster, keys, locks, further, stops);
+            new Volumes(cluster, zones, keys, locks, claims).addTo(methods);
             new Publishing(cluster, locks).addTo(methods);
             Snapshots snapshots = new Snapshots(cluster, locks);
             snapshots.addTo(methods);
@@ -156,9 +177,49 @@ public final class Driver implements AutoCloseable {
                             id,
                             options.mostVolumes(),
                             () -> zones.ofNode(options.name(), options.zone()));
-            new Node(description, cluster, disks.get()).addTo(methods);
+            Trims trims = trims(options, disks.get(), further, stops);
+            new Node(description, cluster, disks.get(), trims).addTo(methods);
         }
-        return new Driver(rpc.serve(socket, methods), disks);
+        return new Driver(rpc.serve(socket, methods), disks, stops);
+    }
+
+    private static Claims claims(
+            Cluster cluster,
+            Supplier<MasterKeys> keys,
+            OperationLocks locks,
+            DriverOptions options,
+            List<Runnable> stops) {
+        Restores restores =
+                new Restores(cluster, () -> Volumes.newKey(keys), options.restoreWait());
+        stops.add(restores::close);
+        Optional<Kubernetes> kubernetes =
+                options.kubernetes().map(api -> new KubernetesApi(api.address(), api.account()));
+        kubernetes.ifPresent(api -> {
+            ClaimMonitor monitor =
+                    new ClaimMonitor(cluster, api, restores, locks, InstantSource.system());
+            stops.add(Thread.ofVirtual().name("claim-monitor").start(monitor::repeat)::interrupt);
+        });
+        return new Claims(
+                cluster, kubernetes, options.store(), options.allowedRestores(), restores);
+    }
+
+    private static Trims trims(
+            NodeOptions node, Disks disks, DriverOptions options, List<Runnable> stops) {
+        Supplier<List<String>> volumes =
+                () ->
+                        switch (node.way()) {
+                            case KERNEL -> KernelDisks.volumes().toList();
+                            case FUSE -> FuseDisks.volumes(node.notes()).toList();
+                            case NVME -> new NvmeNotes(node.notes()).volumes();
+                        };
+        Trims trims = new Trims(Trims.Host.local(volumes, disks), Trims.Timeouts.DEFAULT);
+        options.trimEvery()
+                .ifPresent(every -> {
+                    Runnable task = () -> trims.repeat(Trims.times(every, node.name()));
+                    stops.add(Thread.ofVirtual().name("trim").start(task)::interrupt);
+                    stops.add(trims::killAll);
+                });
+        return trims;
     }
 
     /** The plugin would report such a volume as unstaged, without flushing or detaching it. */
@@ -180,6 +241,7 @@ public final class Driver implements AutoCloseable {
     @Override
     public void close() {
         server.close();
+        backgroundStops.forEach(Runnable::run);
         disks.ifPresent(Disks::close);
     }
 }

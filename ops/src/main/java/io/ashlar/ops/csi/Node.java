@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -57,12 +58,14 @@ final class Node {
     private final Cluster cluster;
     private final Disks disks;
     private final DeviceReservations reservations;
+    private final Trims trims;
     private final OperationLocks locks = new OperationLocks();
 
     /** Volumes whose final sync has failed and whose failure was already reported to the caller. */
     private final Set<String> knownLost = ConcurrentHashMap.newKeySet();
 
-    Node(Description here, Cluster cluster, Disks disks) {
+    Node(Description here, Cluster cluster, Disks disks, Trims trims) {
+        this.trims = trims;
         this.here = here;
         this.cluster = cluster;
         this.disks = disks;
@@ -226,15 +229,27 @@ final class Node {
                 .ifPresent(mount -> FileSystems.grow(device, mount.at(), mount.fsType()));
     }
 
-    private Done unstage(Leave request) {
-        String volume = Requests.required(request.volume(), "volume_id");
-        Path staging = Path.of(Requests.required(request.path(), "staging_target_path"));
+    /** Runs a call that unmounts a volume, while no trim keeps it busy. */
+    private Done unmounting(String volume, Function<Trims.Pause, Done> call) {
         return locks.run(
                 volume,
                 () -> {
+                    try (Trims.Pause pause = trims.pause(volume)) {
+                        return call.apply(pause);
+                    }
+                });
+    }
+
+    private Done unstage(Leave request) {
+        String volume = Requests.required(request.volume(), "volume_id");
+        Path staging = Path.of(Requests.required(request.path(), "staging_target_path"));
+        return unmounting(
+                volume,
+                pause -> {
                     detachIfFenced(volume);
                     Optional<Disk> disk = disks.find(volume);
                     disk.ifPresent(existing -> sync(volume, existing.device(), staging));
+                    pause.release(staging);
                     FileSystems.clear(staging);
                     if (disk.isPresent()) {
                         List<Path> users = mountPoints(disk.get().device());
@@ -363,10 +378,11 @@ final class Node {
     private Done unpublish(Leave request) {
         String volume = Requests.required(request.volume(), "volume_id");
         Path target = Path.of(Requests.required(request.path(), "target_path"));
-        return locks.run(
+        return unmounting(
                 volume,
-                () -> {
+                pause -> {
                     detachIfFenced(volume);
+                    pause.release(target);
                     FileSystems.clear(target);
                     reservations.releaseUnused();
                     return new Done();

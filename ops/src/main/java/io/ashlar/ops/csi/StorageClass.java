@@ -28,7 +28,8 @@ final class StorageClass {
     private static final Set<String> MUTABLE =
             Set.of(MIRRORS, MIN_IN_SYNC, MIN_COPIES, DEVICE_CLASS, STRICT_ZONES, IOPS, BANDWIDTH);
     private static final Set<String> PARAMETERS =
-            Stream.concat(MUTABLE.stream(), Stream.of(ENCRYPTED))
+            Stream.of(MUTABLE, Set.of(ENCRYPTED), ClassSchedules.PARAMETERS)
+                    .flatMap(Set::stream)
                     .collect(Collectors.toUnmodifiableSet());
     private static final VolumePolicy DEFAULT = new VolumePolicy(3, 1);
 

@@ -49,8 +49,15 @@ final class Volumes {
     private final Zones zones;
     private final Supplier<MasterKeys> keys;
     private final OperationLocks locks;
+    private final Claims claims;
 
-    Volumes(Cluster cluster, Zones zones, Supplier<MasterKeys> keys, OperationLocks locks) {
+    Volumes(
+            Cluster cluster,
+            Zones zones,
+            Supplier<MasterKeys> keys,
+            OperationLocks locks,
+            Claims claims) {
+        this.claims = claims;
         this.zones = zones;
         this.cluster = cluster;
         this.creation = new VolumeCreation(new ClusterRequests(cluster));
@@ -78,12 +85,14 @@ final class Volumes {
         return locks.run(
                 name,
                 () -> {
+                    Runnable completion = claims.prepare(name, wanted, policy);
                     // An interrupted call may have left its snapshot, which has outdated content.
                     deleteSourceSnapshot(name, wanted.source());
                     VolumeView made =
                             find(name)
                                     .map(existing -> compatible(existing, wanted, policy))
                                     .orElseGet(() -> makeOnce(name, wanted, uses, policy));
+                    completion.run();
                     return new Created(
                             Optional.of(
                                     new Volume(
@@ -151,7 +160,7 @@ final class Volumes {
         if (wanted.source().isEmpty()) {
             long size = Sizes.of(range, Sizes.least(uses));
             return creation.create(
-                    name, size, 0, encrypted ? policy.withKey(Optional.of(newKey())) : policy);
+                    name, size, 0, encrypted ? policy.withKey(Optional.of(newKey(keys))) : policy);
         }
         Source source = wanted.source().get();
         if (source.snapshot().isPresent()) {
@@ -181,7 +190,7 @@ final class Volumes {
     /**
      * Reads the master keys for each new key, so that a repaired or rotated file needs no restart.
      */
-    private WrappedKey newKey() {
+    static WrappedKey newKey(Supplier<MasterKeys> keys) {
         try {
             return keys.get().wrap(VolumeKey.random());
         } catch (StorageException e) {
@@ -240,6 +249,7 @@ final class Volumes {
         return locks.run(
                 name,
                 () -> {
+                    claims.release(name);
                     temporarySnapshots(name).forEach(each -> cluster.delete(each.name()));
                     try {
                         cluster.delete(name);

@@ -28,9 +28,11 @@ import io.ashlar.ops.csi.message.ControllerCalls.Expanded;
 import io.ashlar.ops.csi.message.Messages;
 import io.ashlar.ops.csi.message.Volume;
 import io.ashlar.ops.runner.TestCatalog;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,7 +55,15 @@ class VolumesTest {
     private final Methods methods = new Methods();
 
     VolumesTest() {
-        new Volumes(cluster, new Zones(cluster, false), () -> MasterKeys.NONE, new OperationLocks())
+        Restores restores =
+                new Restores(cluster, () -> Volumes.newKey(() -> MasterKeys.NONE), Duration.ZERO);
+        Claims claims = new Claims(cluster, Optional.empty(), Optional.empty(), Set.of(), restores);
+        new Volumes(
+                        cluster,
+                        new Zones(cluster, false),
+                        () -> MasterKeys.NONE,
+                        new OperationLocks(),
+                        claims)
                 .addTo(methods);
         SOURCES.stream().flatMap(id -> SnapshotName.of(id).stream()).forEach(cluster::take);
     }

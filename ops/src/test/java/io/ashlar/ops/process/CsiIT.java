@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.rpc.Status;
+import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.csi.message.AccessMode;
 import io.ashlar.ops.csi.message.Capability;
 import io.ashlar.ops.csi.message.ControllerCalls;
@@ -13,6 +14,7 @@ import io.ashlar.ops.csi.message.ControllerCalls.Done;
 import io.ashlar.ops.csi.message.ControllerCalls.Published;
 import io.ashlar.ops.csi.message.NodeCalls;
 import io.ashlar.ops.csi.message.Volume;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,6 +69,40 @@ class CsiIT {
             cluster.ashlarFails("volume", "show", volume);
             assertFalse(driver.log().contains("SO_KEEPALIVE"), driver::log);
         }
+    }
+
+    @Test
+    void trimmingFreesTheBlocksOfDeletedFiles(LocalCluster cluster, @TempDir Path scratch)
+            throws Exception {
+        try (CsiDriver driver = CsiDriver.start(cluster, scratch, "node-a", "--trim-every=1s")) {
+            String volume = create(driver, "pvc-trim", 64 * MIB, EXT4);
+            Path pod = driver.at("pod");
+            use(driver, volume, publish(driver, volume, "node-a", EXT4), pod, EXT4);
+            Files.writeString(pod.resolve("kept"), "kept");
+            Files.writeString(pod.resolve("deleted"), "deleted\n".repeat(1 << 20));
+            Program.run(LIMIT, "sync", "--file-system", pod.toString());
+            Files.delete(pod.resolve("deleted"));
+            Program.run(LIMIT, "sync", "--file-system", pod.toString());
+            // The trim that runs now may have begun before the deletion.
+            long before = trims(driver);
+            Await.until("two trims", LIMIT, () -> trims(driver), count -> count >= before + 2);
+            leave(driver, volume, pod);
+            unpublish(driver, volume, "node-a");
+            try (BulkClient client = cluster.attach("server-1", volume)) {
+                StringBuilder content = new StringBuilder();
+                for (long at = 0; at < 64 * MIB; at += MIB) {
+                    content.append(
+                            new String(client.read(at, (int) MIB), StandardCharsets.ISO_8859_1)
+                                    .replace("\0", ""));
+                }
+                assertTrue(content.indexOf("kept") >= 0);
+                assertEquals(-1, content.indexOf("deleted\ndeleted\n"));
+            }
+        }
+    }
+
+    private static long trims(CsiDriver driver) {
+        return driver.log().lines().filter(line -> line.contains("trimmed volume")).count();
     }
 
     /** A clone has the file system UUID of its source. One node must be able to mount both. */

@@ -14,12 +14,14 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.ops.csi.CsiCluster;
 import io.ashlar.ops.csi.Driver;
+import io.ashlar.ops.csi.DriverOptions;
 import io.ashlar.ops.csi.message.ControllerCalls;
 import io.ashlar.ops.csi.message.IdentityCalls.Service;
 import io.ashlar.ops.csi.message.Messages;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 
@@ -29,12 +31,26 @@ final class EmbeddedController implements MetadataClient {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
     private final MetadataClient metadata;
+    private final Driver driver;
     private Rpc.Service service = (_, _) -> new byte[0];
 
     /** The number of commands that still reach the metadata group. The last one's reply is lost. */
-    private int commandsLeft = Integer.MAX_VALUE;
+    private volatile int commandsLeft = Integer.MAX_VALUE;
+
+    private volatile ErrorCode killedWith = ErrorCode.UNAVAILABLE;
 
     EmbeddedController(LocalCluster cluster) {
+        this(
+                cluster,
+                new DriverOptions(
+                        Optional.empty(),
+                        Optional.empty(),
+                        Set.of(),
+                        Duration.ZERO,
+                        Optional.empty()));
+    }
+
+    EmbeddedController(LocalCluster cluster, DriverOptions options) {
         metadata = cluster.metadata();
         Rpc direct =
                 new Rpc() {
@@ -50,14 +66,16 @@ final class EmbeddedController implements MetadataClient {
                     }
                 };
         Path unused = Path.of("");
-        Driver.start(
-                direct,
-                unused,
-                new CsiCluster(this, Optional::empty),
-                MasterKeys.NONE,
-                Driver.Mode.CONTROLLER,
-                false,
-                new Driver.NodeOptions("", Optional.empty(), Driver.Way.KERNEL, 0, unused));
+        driver =
+                Driver.start(
+                        direct,
+                        unused,
+                        new CsiCluster(this, Optional::empty),
+                        () -> MasterKeys.NONE,
+                        Driver.Mode.CONTROLLER,
+                        false,
+                        new Driver.NodeOptions("", Optional.empty(), Driver.Way.KERNEL, 0, unused),
+                        options);
     }
 
     /** Makes a call, and repeats it like a sidecar while it fails with a temporary error. */
@@ -92,10 +110,36 @@ final class EmbeddedController implements MetadataClient {
         }
     }
 
+    /**
+     * Repeats a call while it is in progress, and stays dead from the n-th command on.
+     *
+     * @return false if the call has succeeded with fewer commands
+     */
+    boolean killAfter(String method, Record request, int commands) {
+        killedWith = ErrorCode.IO; // background work would wait for an unavailable group
+        commandsLeft = commands;
+        Await.until(
+                method + " ends",
+                LIMIT,
+                () -> {
+                    try {
+                        service.call("csi.v1." + method, Messages.encode(request));
+                        return true;
+                    } catch (CallFailure e) {
+                        return e.status() != Status.ABORTED;
+                    }
+                },
+                ended -> ended);
+        return commandsLeft == 0;
+    }
+
     Status refused(String method, Record request) {
+        return failure(method, request).status();
+    }
+
+    CallFailure failure(String method, Record request) {
         return assertThrows(
-                        CallFailure.class, () -> call(method, request, ControllerCalls.Done.class))
-                .status();
+                CallFailure.class, () -> call(method, request, ControllerCalls.Done.class));
     }
 
     <A extends Record> void stream(
@@ -107,10 +151,10 @@ final class EmbeddedController implements MetadataClient {
     }
 
     @Override
-    public Answer submit(Command command) {
+    public synchronized Answer submit(Command command) {
         checkAlive();
         Answer answer = metadata.submit(command);
-        commandsLeft--;
+        commandsLeft = commandsLeft - 1;
         checkAlive();
         return answer;
     }
@@ -123,10 +167,12 @@ final class EmbeddedController implements MetadataClient {
 
     private void checkAlive() {
         if (commandsLeft == 0) {
-            throw new StorageException(ErrorCode.UNAVAILABLE, "the controller was killed");
+            throw new StorageException(killedWith, "the controller was killed");
         }
     }
 
     @Override
-    public void close() {}
+    public void close() {
+        driver.close();
+    }
 }

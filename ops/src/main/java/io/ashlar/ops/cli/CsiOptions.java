@@ -1,0 +1,96 @@
+package io.ashlar.ops.cli;
+
+import io.ashlar.common.config.Period;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.ops.action.BackupStoreAccess;
+import io.ashlar.ops.action.StoreLocation;
+import io.ashlar.ops.csi.Driver.Mode;
+import io.ashlar.ops.csi.DriverOptions;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import picocli.CommandLine.Option;
+
+/** The options of {@code ashlar csi} for claims, backups and trims. */
+final class CsiOptions {
+
+    @Option(
+            names = "--service-account",
+            paramLabel = "DIR",
+            description =
+                    "The directory with the pod's Kubernetes token and ca.crt. With it, the controller restores claims from backups, labels the volumes of existing claims, and reports failed backups as events.")
+    private Optional<Path> account = Optional.empty();
+
+    @Option(
+            names = "--backup-store",
+            paramLabel = "STORE",
+            description =
+                    "The backup store of storage classes that name none: a directory, or s3://BUCKET/PREFIX.")
+    private Optional<String> store = Optional.empty();
+
+    @Option(
+            names = "--backup-key",
+            paramLabel = "FILE",
+            description =
+                    "The key file of the backup stores. The runners need it at the same path.")
+    private Optional<Path> key = Optional.empty();
+
+    @Option(
+            names = "--allow-restore",
+            paramLabel = "FROM:TO",
+            description =
+                    "Lets claims in the namespace TO restore the backups of the namespace FROM. It can be repeated.")
+    private List<String> allowed = new ArrayList<>();
+
+    @Option(
+            names = "--trim-every",
+            paramLabel = "PERIOD",
+            description =
+                    "Trims this node's writable file systems at this interval, for example 1d (default: never).")
+    private Optional<Period> trimEvery = Optional.empty();
+
+    DriverOptions resolve(Mode mode, Map<String, String> environment) {
+        if (store.isEmpty() && (key.isPresent() || !allowed.isEmpty())) {
+            throw invalid("--backup-key and --allow-restore need --backup-store");
+        }
+        if (mode == Mode.NODE && (store.isPresent() || account.isPresent())) {
+            throw invalid("--backup-store and --service-account need the controller service");
+        }
+        if (mode == Mode.CONTROLLER && trimEvery.isPresent()) {
+            throw invalid("--trim-every needs the node service");
+        }
+        for (String pair : allowed) {
+            if (!pair.matches("[a-z0-9-]+:[a-z0-9-]+")) {
+                throw invalid("--allow-restore '" + pair + "' is not NAMESPACE:NAMESPACE");
+            }
+        }
+        return new DriverOptions(
+                account.map(
+                        directory -> new DriverOptions.ApiServer(address(environment), directory)),
+                store.map(location -> new BackupStoreAccess(StoreLocation.of(location), key)),
+                Set.copyOf(allowed),
+                DriverOptions.RESTORE_WAIT,
+                trimEvery);
+    }
+
+    private static URI address(Map<String, String> environment) {
+        String host = environment.getOrDefault("KUBERNETES_SERVICE_HOST", "");
+        String port = environment.getOrDefault("KUBERNETES_SERVICE_PORT", "");
+        try {
+            return new URI("https", null, host, Integer.parseInt(port), null, null, null);
+        } catch (URISyntaxException | NumberFormatException _) {
+            throw invalid(
+                    "--service-account needs the API server's address in KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT, as in a pod");
+        }
+    }
+
+    private static StorageException invalid(String message) {
+        return new StorageException(ErrorCode.INVALID, message);
+    }
+}

@@ -1,0 +1,178 @@
+package io.ashlar.ops.csi;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.common.rpc.CallFailure;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.action.ClaimName;
+import io.ashlar.ops.csi.Kubernetes.Claim;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The controller's periodic task. It labels the volumes of existing claims, reports failing backups
+ * as events of their claims, and discards the restores of deleted claims. One thread runs it.
+ */
+final class ClaimMonitor {
+
+    private static final Duration INTERVAL = Duration.ofSeconds(30);
+
+    /** Kubernetes deletes an event after an hour, so a lasting failure is reported again. */
+    private static final Duration REPEAT = Duration.ofMinutes(30);
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClaimMonitor.class);
+
+    private record Warning(Claim claim, String message) {}
+
+    private final Cluster cluster;
+    private final Kubernetes kubernetes;
+    private final Restores restores;
+    private final OperationLocks locks;
+    private final InstantSource clock;
+
+    /** The claims with which this process has labelled volumes, by volume. */
+    private final Map<String, Claim> labelled = new HashMap<>();
+
+    private final Map<Warning, Instant> reported = new HashMap<>();
+
+    ClaimMonitor(
+            Cluster cluster,
+            Kubernetes kubernetes,
+            Restores restores,
+            OperationLocks locks,
+            InstantSource clock) {
+        this.cluster = cluster;
+        this.kubernetes = kubernetes;
+        this.restores = restores;
+        this.locks = locks;
+        this.clock = clock;
+    }
+
+    /** Checks the claims until the thread is interrupted. */
+    void repeat() {
+        try {
+            while (true) {
+                check();
+                Thread.sleep(INTERVAL);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    void check() {
+        attempt(() -> {
+            Map<String, Claim> bound = kubernetes.boundClaims();
+            labelled.keySet().retainAll(bound.keySet());
+            bound.forEach(this::label);
+            reportFailedBackups(bound);
+        });
+        attempt(this::discardAbandonedRestores);
+    }
+
+    private static void attempt(Runnable step) {
+        try {
+            step.run();
+        } catch (StorageException | CallFailure e) {
+            LOG.warn("the periodic check of claims failed: {}", e.getMessage());
+        } catch (RuntimeException e) { // the periodic task must go on
+            LOG.error("the periodic check of claims failed", e);
+        }
+    }
+
+    private void label(String volume, Claim claim) {
+        if (claim.equals(labelled.get(volume))) {
+            return;
+        }
+        try {
+            cluster.submit(
+                    new Command.SetLabels(
+                            volume, claim.name().labels(claim.storageClass()), Set.of()),
+                    Answer.Volume.class);
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.NOT_FOUND && e.code() != ErrorCode.INVALID) {
+                throw e;
+            }
+            LOG.warn("cannot label the volume of claim '{}': {}", claim.name(), e.getMessage());
+            return;
+        }
+        labelled.put(volume, claim);
+    }
+
+    private void reportFailedBackups(Map<String, Claim> bound) {
+        Instant now = clock.instant();
+        reported.values().removeIf(at -> !now.isBefore(at.plus(REPEAT)));
+        Answer.Jobs jobs = cluster.ask(new Query.ListJobs(List.of()), Answer.Jobs.class);
+        for (JobRow job : jobs.jobs()) {
+            Optional<String> problem = problem(job, jobs);
+            if (problem.isEmpty()) {
+                continue;
+            }
+            for (String volume : new ClusterRequests(cluster).names(job.volumes()).values()) {
+                Claim claim = bound.get(volume);
+                if (claim != null && !reported.containsKey(new Warning(claim, problem.get()))) {
+                    kubernetes.warn(claim, "BackupFailed", problem.get());
+                    reported.put(new Warning(claim, problem.get()), now);
+                }
+            }
+        }
+    }
+
+    private static Optional<String> problem(JobRow job, Answer.Jobs all) {
+        String store = job.task().store();
+        if (!job.state().failure().isEmpty()) {
+            String outcome =
+                    job.state().failures() > 0 ? "failed, and is retried:" : "is stored, but";
+            return Optional.of(
+                    "the backup to %s %s %s".formatted(store, outcome, job.state().failure()));
+        }
+        boolean due =
+                job.state().requested()
+                        || job.recurrence().due(job.state().currentAsOf(), all.nowMillis());
+        return due && all.runners().isEmpty()
+                ? Optional.of("the backup to %s is due, but no runner is alive".formatted(store))
+                : Optional.empty();
+    }
+
+    /** A restarted provisioner has forgotten the calls that it began for claims that are gone. */
+    private void discardAbandonedRestores() {
+        Map<String, ClaimName> unfinished = new HashMap<>(restores.begun());
+        Query all = new Query.ListRewrites(Optional.empty(), Optional.empty());
+        for (RewriteRow rewrite : cluster.ask(all, Answer.Rewrites.class).rows()) {
+            read(rewrite.volume())
+                    .ifPresent(volume ->
+                            Restores.claimOf(volume)
+                                    .ifPresent(claim -> unfinished.put(volume.name(), claim)));
+        }
+        unfinished.forEach((volume, claim) -> attempt(() -> discardIfAbandoned(volume, claim)));
+    }
+
+    private Optional<VolumeRow> read(VolumeId id) {
+        return NamedSnapshot.read(cluster, new Query.ReadVolume(id)).map(view -> view.volume());
+    }
+
+    private void discardIfAbandoned(String volume, ClaimName claim) {
+        if (kubernetes.claimOf(volume, claim).isEmpty()) {
+            locks.run(
+                    volume,
+                    () -> {
+                        restores.discard(volume);
+                        return volume;
+                    });
+        }
+    }
+}

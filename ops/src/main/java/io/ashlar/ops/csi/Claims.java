@@ -1,0 +1,129 @@
+package io.ashlar.ops.csi;
+
+import io.ashlar.common.rpc.CallFailure;
+import io.ashlar.common.rpc.Status;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.ops.action.BackupStoreAccess;
+import io.ashlar.ops.action.ClaimName;
+import io.ashlar.ops.csi.message.ControllerCalls.CreateVolume;
+import io.ashlar.ops.csi.message.Volume.Range;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The steps of CreateVolume and DeleteVolume that depend on the volume's claim and storage class:
+ * the restore of a backup, labels and schedules. Callers hold the volume's lock.
+ */
+final class Claims {
+
+    /** The provisioner adds these parameters if it runs with {@code --extra-create-metadata}. */
+    private static final String NAMESPACE = "csi.storage.k8s.io/pvc/namespace";
+
+    private static final String NAME = "csi.storage.k8s.io/pvc/name";
+
+    private final Cluster cluster;
+    private final Optional<Kubernetes> kubernetes;
+    private final Optional<BackupStoreAccess> store;
+    private final Set<String> allowedRestores;
+    private final Restores restores;
+    private final VolumeSchedules schedules;
+
+    Claims(
+            Cluster cluster,
+            Optional<Kubernetes> kubernetes,
+            Optional<BackupStoreAccess> store,
+            Set<String> allowedRestores,
+            Restores restores) {
+        this.cluster = cluster;
+        this.kubernetes = kubernetes;
+        this.store = store;
+        this.allowedRestores = allowedRestores;
+        this.restores = restores;
+        this.schedules = new VolumeSchedules(cluster);
+    }
+
+    /**
+     * Checks the class's schedules, and restores the volume if its claim asks for that.
+     *
+     * @return the step to run once the volume exists
+     */
+    Runnable prepare(String volume, CreateVolume wanted, VolumePolicy policy) {
+        ClassSchedules planned = ClassSchedules.of(wanted.parameters(), store);
+        Optional<ClaimName> name = claimName(wanted.parameters());
+        Optional<Kubernetes.Claim> claim =
+                name.flatMap(given -> kubernetes.flatMap(api -> api.claimOf(volume, given)));
+        Optional<RestoreSource> source =
+                claim.flatMap(found -> RestoreSource.of(found, allowedRestores));
+        if (source.isPresent()) {
+            restore(volume, name.orElseThrow(), source.get(), planned, wanted, policy);
+        } else {
+            restores.discard(volume); // the claim or its annotation may have been deleted
+        }
+        if (kubernetes.isPresent() && claim.isEmpty()) {
+            requireExisting(volume, name);
+        }
+        String storageClass = claim.map(Kubernetes.Claim::storageClass).orElse("");
+        Map<String, String> labels = name.map(known -> known.labels(storageClass)).orElse(Map.of());
+        return () -> schedules.set(volume, labels, planned);
+    }
+
+    private Optional<ClaimName> claimName(Map<String, String> parameters) {
+        String namespace = parameters.get(NAMESPACE);
+        String name = parameters.get(NAME);
+        if (namespace != null && name != null) {
+            return Optional.of(new ClaimName(namespace, name));
+        }
+        if (kubernetes.isPresent()) {
+            throw Requests.invalid(
+                    "the call names no claim: run csi-provisioner with --extra-create-metadata");
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * The provisioner repeats an unfinished call after its claim was deleted. It then deletes a
+     * volume that the call returns.
+     */
+    private void requireExisting(String volume, Optional<ClaimName> claim) {
+        if (new ClusterRequests(cluster).findVolume(volume).isEmpty()) {
+            throw new CallFailure(
+                    Status.NOT_FOUND,
+                    "claim '%s' of volume '%s' no longer exists"
+                            .formatted(claim.orElseThrow(), volume));
+        }
+    }
+
+    private void restore(
+            String volume,
+            ClaimName claim,
+            RestoreSource source,
+            ClassSchedules planned,
+            CreateVolume wanted,
+            VolumePolicy policy) {
+        if (wanted.source().isPresent()) {
+            throw Requests.invalid(
+                    "a claim cannot have both a dataSource and the annotation '%s'"
+                            .formatted(RestoreSource.ANNOTATION));
+        }
+        BackupStoreAccess from =
+                planned.store()
+                        .orElseThrow(() ->
+                                new CallFailure(
+                                        Status.FAILED_PRECONDITION,
+                                        "cannot restore '%s': %s"
+                                                .formatted(source, ClassSchedules.NO_STORE)));
+        long size =
+                Sizes.of(
+                        wanted.range().orElse(new Range(0, 0)), Sizes.least(wanted.capabilities()));
+        boolean encrypted = StorageClass.encrypted(wanted.parameters());
+        restores.restore(
+                new Restores.Request(volume, claim, source, from, size, policy, encrypted));
+    }
+
+    /** Removes what the volume's class has added, before the volume is deleted. */
+    void release(String volume) {
+        restores.discard(volume);
+        new ClusterRequests(cluster).findVolume(volume).ifPresent(schedules::removeSnapshots);
+    }
+}

@@ -1,0 +1,44 @@
+package io.ashlar.ops.csi;
+
+import io.ashlar.common.api.Internal;
+import io.ashlar.common.config.Period;
+import io.ashlar.ops.action.BackupStoreAccess;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The driver's options for claims, backups and trims.
+ *
+ * @param kubernetes the API server from which the controller reads claims
+ * @param store the backup store of classes that name none, and the key of all stores
+ * @param allowedRestores the permitted restores between namespaces, each as {@code FROM:TO}
+ * @param restoreWait how long CreateVolume waits for a restore before it reports its progress
+ * @param trimEvery the interval at which the node trims mounted file systems
+ */
+@Internal
+public record DriverOptions(
+        Optional<ApiServer> kubernetes,
+        Optional<BackupStoreAccess> store,
+        Set<String> allowedRestores,
+        Duration restoreWait,
+        Optional<Period> trimEvery) {
+
+    /**
+     * It is below the default timeout of csi-provisioner, so that the progress reaches the claim.
+     */
+    public static final Duration RESTORE_WAIT = Duration.ofSeconds(8);
+
+    static final DriverOptions NONE =
+            new DriverOptions(
+                    Optional.empty(), Optional.empty(), Set.of(), RESTORE_WAIT, Optional.empty());
+
+    /**
+     * A Kubernetes API server.
+     *
+     * @param account a directory with the files {@code token} and {@code ca.crt}
+     */
+    public record ApiServer(URI address, Path account) {}
+}

@@ -1,0 +1,324 @@
+package io.ashlar.ops.csi;
+
+import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.crypt.WrappedKey;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.rpc.CallFailure;
+import io.ashlar.common.rpc.Status;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.action.BackupRestore;
+import io.ashlar.ops.action.BackupStoreAccess;
+import io.ashlar.ops.action.ClaimBackups;
+import io.ashlar.ops.action.ClaimName;
+import io.ashlar.ops.action.Progress;
+import io.ashlar.ops.action.RepeatableRestore;
+import io.ashlar.ops.action.RewriteRequest;
+import io.ashlar.ops.action.UndoOptions;
+import io.ashlar.ops.action.VolumeRewrite;
+import io.ashlar.ops.backup.Backup;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Restores backups to the volumes of new claims, in the background. CreateVolume fails with {@code
+ * ABORTED} until the volume is complete, and the provisioner repeats it. Only the volume's labels
+ * say that it is complete, so a restarted controller needs no other state. Callers make one call
+ * per volume at a time.
+ */
+final class Restores implements AutoCloseable {
+
+    /** Names the claim of a volume until it is restored. No selector of a claim matches it yet. */
+    static final String CLAIM_LABEL = "csi.ashlar.io/restoring-for";
+
+    private static final String SOURCE_LABEL = "csi.ashlar.io/restored-from";
+    private static final Logger LOG = LoggerFactory.getLogger(Restores.class);
+
+    /** The number of restores that copy data at once. The launcher sizes the heap for them. */
+    private static final int CONCURRENCY = 2;
+
+    /**
+     * A requested restore.
+     *
+     * @param policy the volume's policy, without a key
+     * @param encrypted whether to encrypt the volume even if the saved one was not
+     */
+    record Request(
+            String volume,
+            ClaimName claim,
+            RestoreSource source,
+            BackupStoreAccess store,
+            long sizeBytes,
+            VolumePolicy policy,
+            boolean encrypted) {}
+
+    private final Cluster cluster;
+    private final Supplier<WrappedKey> newKey;
+    private final Duration callTime;
+    private final Map<String, Attempt> attempts = new ConcurrentHashMap<>();
+
+    /** Lookups have their own threads, so that a wrong request is refused while others copy. */
+    private final ExecutorService lookups = pool("restore-lookup-");
+
+    private final ExecutorService copies = pool("restore-");
+
+    /** {@code callTime} is how long a call waits for its restore. */
+    Restores(Cluster cluster, Supplier<WrappedKey> newKey, Duration callTime) {
+        this.cluster = cluster;
+        this.newKey = newKey;
+        this.callTime = callTime;
+    }
+
+    private static ExecutorService pool(String name) {
+        return Executors.newFixedThreadPool(
+                CONCURRENCY, Thread.ofPlatform().daemon().name(name, 1).factory());
+    }
+
+    /**
+     * Starts a restore unless it runs, and returns if the volume is complete.
+     *
+     * @throws CallFailure {@code ABORTED} while the restore runs. A failed restore is reported
+     *     once, and the next call starts it again.
+     */
+    void restore(Request request) {
+        String volume = request.volume();
+        Attempt attempt = attempts.get(volume);
+        if (attempt == null || !attempt.request.equals(request)) {
+            discard(volume);
+            Optional<VolumeRow> existing = find(volume);
+            if (existing.isPresent()) {
+                requireRestored(existing.get(), request.source());
+                return;
+            }
+            attempt = new Attempt(request);
+            attempts.put(volume, attempt);
+        }
+        Optional<Throwable> failure = await(attempt);
+        if (failure.isPresent()) {
+            throw described(request, failure.get());
+        }
+    }
+
+    private static void requireRestored(VolumeRow volume, RestoreSource source) {
+        if (!RepeatableRestore.hasRestored(id(volume.name()), volume)
+                || !source.toString().equals(volume.labels().get(SOURCE_LABEL))) {
+            throw new CallFailure(
+                    Status.ALREADY_EXISTS,
+                    "volume '%s' exists, and is not a complete restore of '%s': create the claim again"
+                            .formatted(volume.name(), source));
+        }
+    }
+
+    /** Cancels the restore of a volume, and deletes the volume if it is partly restored. */
+    void discard(String volume) {
+        Attempt attempt = attempts.get(volume);
+        if (attempt != null) {
+            attempt.cancelled = true;
+            Optional<Throwable> _ = await(attempt);
+        }
+        try {
+            find(volume)
+                    .filter(row -> RepeatableRestore.isRestoring(id(volume), row))
+                    .ifPresent(this::delete);
+        } catch (StorageException e) {
+            // The status must not be a final one, because the volume may still exist.
+            throw new StorageException(ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private void delete(VolumeRow volume) {
+        if (RewriteRow.describe(volume).isPresent()) {
+            // This is refused if another controller still restores it, or has finished meanwhile.
+            new VolumeRewrite(cluster.access(), volume, LOG::warn).undo(UndoOptions.DEFAULT);
+        } else {
+            cluster.submit(
+                    new Command.DeleteVolume(
+                            volume.name(),
+                            /* force= */ false,
+                            /* snapshots= */ true,
+                            /* keepSnapshots= */ false,
+                            Optional.of(volume.id())),
+                    Answer.Done.class);
+        }
+    }
+
+    /** Returns the claims of the restores that this process has begun, by volume. */
+    Map<String, ClaimName> begun() {
+        return attempts.values().stream()
+                .map(attempt -> attempt.request)
+                .collect(Collectors.toMap(Request::volume, Request::claim));
+    }
+
+    /** Returns the claim for which a volume is being restored, by whichever controller. */
+    static Optional<ClaimName> claimOf(VolumeRow volume) {
+        String[] parts = volume.labels().getOrDefault(CLAIM_LABEL, "").split("/", -1);
+        return parts.length == 2
+                ? Optional.of(new ClaimName(parts[0], parts[1]))
+                : Optional.empty();
+    }
+
+    private Optional<VolumeRow> find(String volume) {
+        return new ClusterRequests(cluster).findVolume(volume);
+    }
+
+    /**
+     * All attempts have one id, so each takes over the hold on the backup that the last has left.
+     */
+    private static UUID id(String volume) {
+        return UUID.nameUUIDFromBytes(("csi-restore/" + volume).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Waits for the end of an attempt, forgets it, and returns its failure. */
+    private Optional<Throwable> await(Attempt attempt) {
+        Optional<Throwable> failure = Optional.empty();
+        try {
+            attempt.result.get(callTime.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException e) {
+            failure = Optional.ofNullable(e.getCause());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw attempt.inProgress();
+        } catch (TimeoutException _) {
+            throw attempt.inProgress();
+        }
+        attempts.remove(attempt.request.volume());
+        return failure;
+    }
+
+    private static RuntimeException described(Request request, Throwable failure) {
+        String message = "cannot restore '%s': ".formatted(request.source());
+        return switch (failure) {
+            case StorageException e -> new StorageException(e.code(), message + e.getMessage(), e);
+            case CallFailure e -> new CallFailure(e.status(), message + e.getMessage());
+            default -> {
+                LOG.error("the restore to volume '{}' failed", request.volume(), failure);
+                yield new CallFailure(Status.INTERNAL, message + failure);
+            }
+        };
+    }
+
+    @Override
+    public void close() {
+        attempts.values().forEach(attempt -> attempt.cancelled = true);
+        lookups.shutdown();
+        copies.shutdown();
+    }
+
+    /** One attempt at a restore. It starts when it is created. */
+    private final class Attempt implements Progress {
+        private final Request request;
+        private volatile String state = "searching the store";
+        private volatile boolean cancelled;
+        private final CompletableFuture<Void> result;
+
+        Attempt(Request request) {
+            this.request = request;
+            this.result =
+                    CompletableFuture.supplyAsync(this::lookUp, lookups)
+                            .thenAcceptAsync(this::copy, copies);
+        }
+
+        CallFailure inProgress() {
+            return new CallFailure(
+                    Status.ABORTED,
+                    "the restore of '%s' is in progress: %s"
+                            .formatted(request.source(), cancelled ? "stopping" : state));
+        }
+
+        private Backup lookUp() {
+            checkNotCancelled();
+            RestoreSource source = request.source();
+            Backup backup =
+                    request.store()
+                            .use(
+                                    LOG::warn,
+                                    backups ->
+                                            ClaimBackups.find(
+                                                    backups,
+                                                    source.claim(),
+                                                    source.backup(),
+                                                    LOG::warn));
+            if (backup.size() > request.sizeBytes()) {
+                throw new CallFailure(
+                        Status.OUT_OF_RANGE,
+                        "backup '%s' needs %s, but the claim requests %s: create the claim again with that size or more"
+                                .formatted(
+                                        backup.name(),
+                                        new ByteSize(backup.size()),
+                                        new ByteSize(request.sizeBytes())));
+            }
+            state = "waiting for other restores";
+            return backup;
+        }
+
+        private void copy(Backup backup) {
+            show(0, backup.size());
+            String volume = request.volume();
+            LOG.info("restoring {}@{} to volume '{}'", backup.volume(), backup.name(), volume);
+            VolumePolicy policy =
+                    request.encrypted() || backup.encrypted()
+                            ? request.policy().withKey(Optional.of(newKey.get()))
+                            : request.policy();
+            Map<String, String> labels =
+                    Map.of(
+                            CLAIM_LABEL, request.claim().toString(),
+                            SOURCE_LABEL, request.source().toString());
+            request.store()
+                    .use(
+                            LOG::warn,
+                            backups -> {
+                                BackupRestore restore =
+                                        new BackupRestore(
+                                                cluster.access(),
+                                                request.store(),
+                                                backups,
+                                                backup,
+                                                /* skipUnreadable= */ false,
+                                                () -> this,
+                                                LOG::warn,
+                                                LOG::error);
+                                new RepeatableRestore(
+                                                cluster.access(),
+                                                restore,
+                                                RewriteRequest.ofJob(id(volume), Instant.now()))
+                                        .create(volume, request.sizeBytes(), policy, labels);
+                                return volume;
+                            });
+            LOG.info("restored volume '{}'", volume);
+        }
+
+        @Override
+        public void show(double fraction, long bytes) {
+            checkNotCancelled();
+            state = (int) (100 * fraction) + "% of " + new ByteSize(bytes);
+        }
+
+        @Override
+        public void end() {}
+
+        private void checkNotCancelled() {
+            if (cancelled) {
+                throw new StorageException(ErrorCode.CONFLICT, "the restore was cancelled");
+            }
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package io.ashlar.ops.csi;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.rpc.CallFailure;
+import io.ashlar.common.rpc.Status;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.VolumeRow;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Gives a new volume its labels and the schedules of its storage class. */
+final class VolumeSchedules {
+
+    /** The period of the snapshot schedule that the volume's class has set. */
+    private static final String SNAPSHOT_LABEL = "csi.ashlar.io/snapshot-every";
+
+    private final Cluster cluster;
+
+    VolumeSchedules(Cluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /**
+     * Sets the labels first, because the first backup starts at once and records them. Every step
+     * can be repeated.
+     *
+     * @throws CallFailure {@code UNAVAILABLE} whatever the cause. After any other status, the
+     *     provisioner assumes that no volume exists, and would not delete it with its claim.
+     */
+    void set(String volume, Map<String, String> claimLabels, ClassSchedules schedules) {
+        Map<String, String> labels = new HashMap<>(claimLabels);
+        schedules
+                .snapshots()
+                .ifPresent(
+                        plan -> labels.put(SNAPSHOT_LABEL, plan.recurrence().every().toString()));
+        try {
+            label(volume, labels, schedules);
+            schedules.snapshots().ifPresent(plan -> set(volume, plan));
+            schedules.backups().ifPresent(plan -> set(volume, plan));
+        } catch (StorageException e) {
+            throw new CallFailure(
+                    Status.UNAVAILABLE,
+                    "cannot set the labels and schedules of volume '%s': %s"
+                            .formatted(volume, e.getMessage()));
+        }
+    }
+
+    private void label(String volume, Map<String, String> labels, ClassSchedules schedules) {
+        try {
+            if (!labels.isEmpty()) {
+                cluster.submit(
+                        new Command.SetLabels(volume, labels, Set.of(Restores.CLAIM_LABEL)),
+                        Answer.Volume.class);
+            }
+        } catch (StorageException e) {
+            // A metadata group without labels still serves classes without schedules.
+            if (e.code() != ErrorCode.WRONG_VERSION
+                    || schedules.snapshots().isPresent()
+                    || schedules.backups().isPresent()) {
+                throw e;
+            }
+        }
+    }
+
+    private void set(String volume, ClassSchedules.SnapshotPlan plan) {
+        cluster.submit(
+                new Command.SetSchedule(
+                        List.of(volume),
+                        plan.recurrence().every(),
+                        plan.recurrence().atSeconds(),
+                        plan.keep()),
+                Answer.Schedules.class);
+    }
+
+    private void set(String volume, ClassSchedules.BackupPlan plan) {
+        cluster.submit(
+                new Command.SetJob(
+                                List.of(volume),
+                                plan.recurrence(),
+                                plan.task(),
+                                System.currentTimeMillis())
+                        .withDrills(plan.drillEvery()),
+                Answer.Jobs.class);
+    }
+
+    /**
+     * Removes the snapshot schedule of a volume's class, with its snapshots. No Kubernetes object
+     * refers to them, so they would keep the deleted volume's data for ever.
+     */
+    void removeSnapshots(VolumeRow volume) {
+        String period = volume.labels().get(SNAPSHOT_LABEL);
+        if (period == null || !volume.publications().rows().isEmpty()) {
+            return; // the deletion of a published volume is refused
+        }
+        for (ScheduleRow row :
+                cluster.ask(new Query.ListSchedules(), Answer.Schedules.class).schedules()) {
+            if (row.volumes().equals(List.of(volume.id()))
+                    && row.every().toString().equals(period)) {
+                cluster.submit(new Command.RemoveSchedule(row.id(), true), Answer.Done.class);
+            }
+        }
+    }
+}

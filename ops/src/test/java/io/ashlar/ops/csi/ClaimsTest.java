@@ -1,0 +1,373 @@
+package io.ashlar.ops.csi;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.common.config.Period;
+import io.ashlar.common.crypt.MasterKeys;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.rpc.CallFailure;
+import io.ashlar.common.rpc.Status;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.BackupTask;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.action.BackupStoreAccess;
+import io.ashlar.ops.csi.message.AccessMode;
+import io.ashlar.ops.csi.message.Capability;
+import io.ashlar.ops.csi.message.ControllerCalls.CreateVolume;
+import io.ashlar.ops.csi.message.ControllerCalls.OneVolume;
+import io.ashlar.ops.csi.message.Messages;
+import io.ashlar.ops.csi.message.Volume;
+import io.ashlar.ops.runner.TestCatalog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Labels, schedules and events of claims, with an in-memory metadata group. */
+class ClaimsTest {
+
+    private static final String STORE = "/no/such/store";
+    private static final String SCHEDULES =
+            "snapshotEvery=1h snapshotKeep=24 backupEvery=1d backupAt=02:00 backupKeep=2 backupKeepWeekly=4 backupDrillEvery=1w";
+
+    private final TestCatalog catalog = new TestCatalog();
+    private final List<Command> commands = new ArrayList<>();
+
+    /** The number of the command that fails, and whether it takes effect first. */
+    private int failing = -1;
+
+    private boolean onlyTheReplyIsLost;
+    private Instant now = Instant.EPOCH;
+
+    private final Cluster cluster = new CsiCluster(new Faulty(), Optional::empty);
+    private final OperationLocks locks = new OperationLocks();
+    private final Restores restores =
+            new Restores(
+                    cluster, () -> Volumes.newKey(() -> MasterKeys.NONE), Duration.ofMinutes(1));
+    private final Path account;
+    private final FakeApiServer api;
+    private final Kubernetes kubernetes;
+    private final ClaimMonitor monitor;
+    private Optional<BackupStoreAccess> store =
+            Optional.of(new BackupStoreAccess(STORE, Optional.empty()));
+
+    ClaimsTest(@TempDir Path account) {
+        this.account = account;
+        api = new FakeApiServer(account);
+        kubernetes = new KubernetesApi(api.address().address(), account);
+        monitor = new ClaimMonitor(cluster, kubernetes, restores, locks, () -> now);
+    }
+
+    @AfterEach
+    void close() {
+        api.close();
+        restores.close();
+    }
+
+    private final class Faulty implements MetadataClient {
+        @Override
+        public Answer submit(Command command) {
+            boolean fails = commands.size() == failing;
+            commands.add(command);
+            if (!fails) {
+                return catalog.submit(command);
+            }
+            if (onlyTheReplyIsLost) {
+                catalog.submit(command);
+            }
+            throw new StorageException(ErrorCode.INVALID, "refused");
+        }
+
+        @Override
+        public Answer ask(Query query) {
+            return catalog.ask(query);
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    private static Map<String, String> pairs(String text) {
+        Map<String, String> pairs = new HashMap<>();
+        for (String pair : text.split(" ", -1)) {
+            if (!pair.isEmpty()) {
+                pairs.put(pair.split("=", 2)[0], pair.split("=", 2)[1]);
+            }
+        }
+        return pairs;
+    }
+
+    private void call(String method, Record request) {
+        Methods methods = new Methods();
+        Claims claims =
+                new Claims(
+                        cluster,
+                        Optional.of(kubernetes),
+                        store,
+                        Set.of("prod:shop", "shop:test"),
+                        restores);
+        new Volumes(cluster, new Zones(cluster, false), () -> MasterKeys.NONE, locks, claims)
+                .addTo(methods);
+        methods.call("csi.v1.Controller/" + method, Messages.encode(request));
+    }
+
+    private Map<String, String> claim(String uid, String annotations, String parameters) {
+        return api.claim("shop", "db", uid, pairs(annotations), pairs("mirrors=1 " + parameters));
+    }
+
+    private void create(String uid, Map<String, String> parameters) {
+        Capability use =
+                new Capability(
+                        Optional.of(new Capability.Block()),
+                        Optional.empty(),
+                        Optional.of(new Capability.Access(AccessMode.SINGLE_NODE_WRITER)));
+        call(
+                "CreateVolume",
+                new CreateVolume(
+                        "pvc-" + uid,
+                        Optional.of(new Volume.Range(32 << 20, 0)),
+                        List.of(use),
+                        parameters,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Map.of()));
+    }
+
+    /** Requires that the call for the volume pvc-1 fails, and creates nothing. */
+    private void assertRefused(Status status, String phrase, Map<String, String> parameters) {
+        CallFailure failure = assertThrows(CallFailure.class, () -> create("1", parameters));
+        assertTrue(String.valueOf(failure.getMessage()).contains(phrase), failure::getMessage);
+        assertEquals(status, failure.status());
+        assertEquals(List.of(), commands);
+    }
+
+    private VolumeRow volume(String name) {
+        return new ClusterRequests(cluster).volume(name).volume();
+    }
+
+    private List<ScheduleRow> snapshotSchedules(VolumeRow volume) {
+        return cluster.ask(new Query.ListSchedules(), Answer.Schedules.class).schedules().stream()
+                .filter(row -> row.volumes().equals(List.of(volume.id())))
+                .toList();
+    }
+
+    private void assertScheduled(String name) {
+        VolumeRow volume = volume(name);
+        List<JobRow> jobs =
+                cluster.ask(new Query.ListJobs(List.of(volume.id())), Answer.Jobs.class).jobs();
+        assertEquals(
+                List.of(new Recurrence(Period.parse("1d"), 7200)),
+                jobs.stream().map(JobRow::recurrence).toList());
+        assertEquals(STORE, jobs.getFirst().task().store());
+        assertEquals(new BackupTask.Keep(2, 0, 0, 4, 0), jobs.getFirst().task().keep());
+        assertEquals(
+                List.of("1h 24"),
+                snapshotSchedules(volume).stream()
+                        .map(row -> row.every() + " " + row.keep())
+                        .toList());
+        assertEquals("db", volume.labels().get("csi.ashlar.io/claim"));
+    }
+
+    @Test
+    void aVolumeIsLabelledWithItsClaimAndClass() {
+        create("1", claim("1", "", ""));
+        assertEquals(
+                pairs(
+                        "csi.ashlar.io/namespace=shop csi.ashlar.io/claim=db csi.ashlar.io/storage-class=gold"),
+                volume("pvc-1").labels());
+        assertEquals(List.of(), snapshotSchedules(volume("pvc-1")));
+    }
+
+    @Test
+    void aRepeatedCallSetsTheSchedulesWhicheverCommandHasFailed() {
+        create("whole", claim("whole", "", SCHEDULES));
+        assertScheduled("pvc-whole");
+        assertEquals(
+                Period.parse("1w"),
+                assertInstanceOf(Command.SetDrilledJob.class, commands.getLast()).drillEvery());
+        int count = commands.size();
+        assertEquals(4, count);
+        for (int fault = 0; fault < 2 * count; fault++) {
+            String uid = "fault-" + fault;
+            Map<String, String> parameters = claim(uid, "", SCHEDULES);
+            commands.clear();
+            failing = fault / 2;
+            onlyTheReplyIsLost = fault % 2 == 1;
+            Status status = assertThrows(CallFailure.class, () -> create(uid, parameters)).status();
+            // After a final status, the provisioner would not delete the volume with its claim.
+            assertEquals(failing == 0 ? Status.INVALID_ARGUMENT : Status.UNAVAILABLE, status);
+            create(uid, parameters);
+            assertScheduled("pvc-" + uid);
+        }
+    }
+
+    @Test
+    void aClassNamesItsOwnStoreAndUsesTheControllersKey() {
+        store = Optional.of(new BackupStoreAccess(STORE, Optional.of(Path.of("/keys/backup"))));
+        create("1", claim("1", "", "backupEvery=1d backupStore=s3://bucket/gold/"));
+        assertEquals("s3://bucket/gold", catalog.job().task().store());
+        assertEquals("/keys/backup", catalog.job().task().keyFile());
+    }
+
+    @Test
+    void theSnapshotsOfTheClassAreDeletedWithTheClaim() {
+        create("1", claim("1", "", SCHEDULES));
+        long schedule = snapshotSchedules(volume("pvc-1")).getFirst().id();
+        catalog.submit(new Command.SetSchedule(List.of("pvc-1"), Period.parse("1w"), 0, 4));
+        commands.clear();
+        call("DeleteVolume", new OneVolume("pvc-1"));
+        assertEquals(
+                List.of(new Command.RemoveSchedule(schedule, true)),
+                commands.stream().filter(Command.RemoveSchedule.class::isInstance).toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    backupEvery=daily                        | 'backupEvery': 'daily' is not a period
+                    backupEvery=60w                          | at most a year
+                    backupevery=1d                           | 'backupevery' is unknown
+                    backupDrillEvery=1w                      | 'backupDrillEvery' needs 'backupEvery'
+                    backupKeep=3                             | 'backupKeep' needs 'backupEvery'
+                    backupEvery=1d backupKeepDaily=0         | 'backupKeepDaily' is '0'
+                    backupEvery=1d backupKeep=all            | 'backupKeep' is 'all'
+                    backupEvery=1d backupAt=25:00            | 'backupAt': '25:00' is not a time
+                    backupEvery=1d backupStore=backups       | 'backupStore': name an absolute path
+                    backupEvery=1d backupStore=s3://a:b@c/d  | holds no credentials
+                    backupEvery=1d encrypted=true            | backup.keySecretName
+                    snapshotEvery=1h                         | 'snapshotEvery' needs 'snapshotKeep'
+                    snapshotKeep=2                           | 'snapshotKeep' needs 'snapshotEvery'
+                    snapshotEvery=1h snapshotKeep=201        | at most 200
+                    """)
+    void aWrongParameterIsRefusedBeforeAVolumeExists(String parameters, String phrase) {
+        assertRefused(Status.INVALID_ARGUMENT, phrase, claim("1", "", parameters));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    csi.ashlar.io/restore-form=db       | INVALID_ARGUMENT    | is unknown
+                    ashlar.io/restore-from=db           | INVALID_ARGUMENT    | is unknown
+                    csi.ashlar.io/restore-from=         | INVALID_ARGUMENT    | must be CLAIM
+                    csi.ashlar.io/restore-from=a/b/c    | INVALID_ARGUMENT    | must be CLAIM
+                    csi.ashlar.io/restore-from=other/db | FAILED_PRECONDITION | backup.allowRestore
+                    csi.ashlar.io/restore-from=test/db  | FAILED_PRECONDITION | backup.allowRestore
+                    csi.ashlar.io/restore-from=prod/db  | NOT_FOUND           | 'prod/db': there is no directory
+                    csi.ashlar.io/restore-from=db@x     | NOT_FOUND           | 'shop/db@x': there is no directory
+                    """)
+    void aClaimThatCannotBeRestoredGetsNoEmptyVolume(
+            String annotation, Status status, String phrase) {
+        assertRefused(status, phrase, claim("1", annotation, ""));
+    }
+
+    @Test
+    void backupsAndRestoresNeedAStore() {
+        store = Optional.empty();
+        assertRefused(Status.INVALID_ARGUMENT, "backup.store", claim("1", "", "backupEvery=1d"));
+        assertRefused(
+                Status.FAILED_PRECONDITION,
+                "backup.store",
+                claim("1", "csi.ashlar.io/restore-from=db", ""));
+    }
+
+    @Test
+    void noVolumeIsCreatedWhileItsClaimCannotBeRead() throws IOException {
+        Map<String, String> parameters = claim("1", "", "");
+        assertRefused(Status.INVALID_ARGUMENT, "--extra-create-metadata", Map.of());
+        for (int status : List.of(404, 500, 302, 200)) {
+            api.forcedStatus = status;
+            assertRefused(Status.UNAVAILABLE, "Kubernetes API", parameters);
+        }
+        api.forcedStatus = 0;
+        Files.writeString(account.resolve("token"), "expired");
+        assertRefused(Status.UNAVAILABLE, "status 403 not allowed", parameters);
+        Files.writeString(account.resolve("token"), "secret");
+        create("1", parameters);
+    }
+
+    @Test
+    void aDeletedClaimGetsOnlyAVolumeThatExists() {
+        Map<String, String> parameters = claim("2", "", "");
+        assertRefused(Status.NOT_FOUND, "no longer exists", parameters);
+        create("2", parameters);
+        api.deleteClaim("shop", "db");
+        create("2", parameters);
+        assertEquals("gold", volume("pvc-2").labels().get("csi.ashlar.io/storage-class"));
+    }
+
+    @Test
+    void theVolumesOfExistingClaimsAreLabelledOnce() {
+        api.volume("other.example", "log", "Bound", "foreign");
+        api.volume(Identity.DRIVER, "log", "Released", "deleted");
+        api.volume(Identity.DRIVER, "data", "Bound", "db");
+        monitor.check();
+        monitor.check();
+        assertEquals(
+                pairs(
+                        "csi.ashlar.io/namespace=shop csi.ashlar.io/claim=db csi.ashlar.io/storage-class=old"),
+                volume("data").labels());
+        assertEquals(1, commands.size());
+    }
+
+    @Test
+    void aFailingBackupIsReportedOnItsClaimWhileItLasts() {
+        create("1", claim("1", "", "backupEvery=1d"));
+        api.volume(Identity.DRIVER, "missing", "Bound", "other");
+        api.volume(Identity.DRIVER, "pvc-1", "Bound", "db");
+        monitor.check();
+        catalog.submit(new Command.RegisterRunner(5, "runner"));
+        catalog.start(5);
+        catalog.submit(
+                new Command.EndJob(
+                        catalog.job().id(), catalog.job().state().epoch(), false, "no directory"));
+        monitor.check();
+        monitor.check();
+        now = now.plus(Duration.ofMinutes(31));
+        monitor.check();
+
+        String failed = "the backup to /no/such/store failed, and is retried: no directory";
+        assertEquals(
+                List.of(
+                        "the backup to /no/such/store is due, but no runner is alive",
+                        failed,
+                        failed),
+                api.events.stream().map(event -> event.get("message").asText()).toList());
+        JsonNode event = api.events.getLast();
+        assertEquals("uid-db", event.at("/involvedObject/uid").asText());
+
+        catalog.submit(new Command.RemoveJob(catalog.job().id()));
+        api.events.clear();
+        now = now.plus(Duration.ofHours(1));
+        monitor.check();
+        assertEquals(List.of(), api.events);
+    }
+}
