@@ -12,8 +12,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.DoubleSupplier;
-import java.util.stream.Collectors;
 
 /**
  * Assigns due backup jobs to idle runners (the processes that execute them), and expires the
@@ -39,12 +40,19 @@ public final class JobScheduler {
     private static final Duration FIRST_RETRY = Duration.ofSeconds(10);
     private static final Duration LONGEST_RETRY = Duration.ofMinutes(15);
 
+    private static final int MAX_BACKLOG = 256;
+
     private record Session(long silentNanos, boolean busy) {}
 
     private record Retry(long epoch, long atNanos) {}
 
     private final Map<Long, Session> sessions = new HashMap<>();
-    private final Map<Long, Retry> retries = new HashMap<>();
+    private final NavigableMap<Long, Retry> retries = new TreeMap<>();
+    private final Sweep sweep = new Sweep();
+
+    /** The due jobs that have waited longest, which each poll reads in addition to its page. */
+    private List<Long> backlog = List.of();
+
     private final DoubleSupplier random;
     private long checkedAt;
 
@@ -77,17 +85,18 @@ public final class JobScheduler {
     public synchronized List<Command> due(TablesView tables, long now, long nanos) {
         List<Command> due = new ArrayList<>();
         List<RunnerRow> idle = checkSessions(tables, nanos, due);
-        List<JobRow> jobs = tables.jobs().rows();
-        retries.keySet().retainAll(jobs.stream().map(JobRow::id).collect(Collectors.toSet()));
+        Map<Long, JobRow> jobs = sweep.next(tables.jobs(), retries);
+        backlog.forEach(id -> tables.jobs().get(id).ifPresent(job -> jobs.put(id, job)));
         // The job whose last run started earliest goes first, so that no job starves.
         List<JobRow> waiting =
-                jobs.stream()
+                jobs.values().stream()
                         .filter(job -> isDue(job, now, nanos))
                         .sorted(Comparator.comparingLong(job -> job.state().startedMillis()))
                         .toList();
+        backlog = waiting.stream().limit(MAX_BACKLOG).map(JobRow::id).toList();
         Map<Long, String> stores = new HashMap<>();
-        jobs.stream()
-                .filter(job -> job.state().running())
+        tables.runners().rows().stream()
+                .flatMap(runner -> tables.jobs().get(runner.job()).stream())
                 .forEach(job -> stores.put(job.state().runner(), job.task().store()));
         for (JobRow job : waiting) {
             // A store that hangs must not block both sessions of a runner.

@@ -17,13 +17,16 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Runs snapshot schedules on the leader. It starts snapshots that are due, deletes those beyond the
@@ -47,7 +50,19 @@ public final class Schedules {
     /** The time for a device to reclaim a snapshot's space, and for its server to report that. */
     private static final Duration RECLAIM_DELAY = Duration.ofSeconds(30);
 
-    private final Map<Long, ScheduleRow> settled = new HashMap<>();
+    /**
+     * The maximum number of snapshots in progress before further runs wait. Schedules are due at
+     * the same moments, and thousands of snapshots at once would not be taken within their timeout.
+     */
+    private static final int MAX_IN_PROGRESS = 256;
+
+    /**
+     * After this time a snapshot no longer counts as in progress; its volume may be unavailable.
+     */
+    private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(10);
+
+    private final Sweep sweep = new Sweep();
+    private final NavigableMap<Long, ScheduleRow> settled = new TreeMap<>();
     private final Map<DeviceId, Long> reclaimedAt = new HashMap<>();
     private final Map<SnapshotId, Long> planned = new HashMap<>();
     private final QuotaCheckQueue quotaChecks = new QuotaCheckQueue();
@@ -71,7 +86,7 @@ public final class Schedules {
      */
     public List<Command> due(
             TablesView tables, Map<ServerId, ServerReport> reports, long now, long nanos) {
-        List<ScheduleRow> schedules = tables.schedules().rows();
+        Collection<ScheduleRow> schedules = sweep.next(tables.schedules(), settled).values();
         List<Command> due = new ArrayList<>();
         List<ScheduleRow> runs = new ArrayList<>();
         Set<Long> inFlight = inFlight(tables, nanos, due);
@@ -95,8 +110,18 @@ public final class Schedules {
                 runs.add(schedule);
             }
         }
+        // The schedule whose last run is oldest goes first, so that none starves.
+        runs.sort(Comparator.comparingLong(ScheduleRow::lastMillis));
+        long room =
+                MAX_IN_PROGRESS
+                        - planned.values().stream()
+                                .filter(since -> nanos - since < PROGRESS_TIMEOUT.toNanos())
+                                .count();
         for (ScheduleRow schedule : quotaChecks.admit(tables, runs, nanos)) {
-            due.add(new Command.FireSchedule(schedule.id(), schedule.moment(now), now));
+            if (room > 0) {
+                room -= schedule.volumes().size();
+                due.add(new Command.FireSchedule(schedule.id(), schedule.moment(now), now));
+            }
         }
         reclaimSpace(tables, reports, nanos, due);
         return due;
