@@ -30,6 +30,8 @@ import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.SelectedVolume;
+import io.ashlar.metadata.model.SelectorStatus;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -702,6 +704,31 @@ public sealed interface Answer {
         public Drills {
             drills = List.copyOf(drills);
             jobs = List.copyOf(jobs);
+        }
+    }
+
+    /**
+     * The selectors, oldest first.
+     *
+     * @param volumes the volumes that match, if the query asked for them
+     * @param applying whether the leader has yet to apply a change of selectors or labels
+     */
+    @Internal
+    record Selectors(List<SelectorStatus> selectors, List<SelectedVolume> volumes, boolean applying)
+            implements Answer {
+        /** Copies the lists. */
+        public Selectors {
+            selectors = List.copyOf(selectors);
+            volumes = List.copyOf(volumes);
+        }
+    }
+
+    /** The problems of a volume's schedules. */
+    @Internal
+    record ScheduleProblems(List<Problem> problems) implements Answer {
+        /** Copies the list. */
+        public ScheduleProblems {
+            problems = List.copyOf(problems);
         }
     }
 }

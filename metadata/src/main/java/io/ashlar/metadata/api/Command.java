@@ -35,6 +35,7 @@ import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.Role;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.UnlistedMirror;
@@ -966,4 +967,27 @@ public sealed interface Command {
      */
     @Internal
     record EndDrill(DrillRun run, String failure, boolean damaged) implements Command {}
+
+    /**
+     * Creates a selector, or changes the one with the same labels and purpose. The leader then
+     * applies it to the volumes.
+     */
+    @Internal
+    record SetSelector(Map<String, String> labels, ScheduleSettings settings) implements Command {
+        /** Copies the labels. */
+        public SetSelector {
+            labels = Labels.sorted(labels);
+        }
+    }
+
+    /** Removes a selector. Snapshots and backups stay. Succeeds if it does not exist. */
+    @Internal
+    record RemoveSelector(long id) implements Command {}
+
+    /**
+     * Updates the derived schedules of the next volumes that may need it. The leader repeats this
+     * until none is left.
+     */
+    @Internal
+    record ApplySelectors() implements Command {}
 }

@@ -420,4 +420,19 @@ public sealed interface Query {
      */
     @Internal
     record NextDrill(long runner) implements Query {}
+
+    /**
+     * Lists the selectors. The answer is {@link Answer.Selectors}.
+     *
+     * @param assignments whether to list their volumes too
+     */
+    @Internal
+    record ListSelectors(boolean assignments) implements Query {}
+
+    /**
+     * Asks for the problems of one volume's schedules, including those that the status reports only
+     * for a whole selector. The answer is {@link Answer.ScheduleProblems}.
+     */
+    @Internal
+    record ListScheduleProblems(String volume) implements Query {}
 }

@@ -8,6 +8,7 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.apply.Renumbering;
 import io.ashlar.metadata.catalog.rules.DrillRule;
+import io.ashlar.metadata.catalog.rules.SelectorRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.LeaseBasis;
@@ -137,6 +138,9 @@ public final class Chronicle {
             case Event.SnapshotGivenUp e -> givenUp(e);
             case Event.SnapshotExpired e -> expired(e);
             case Event.ScheduleFailed e -> failed(e);
+            case Event.SelectorSet e -> SelectorClusterEvents.set(e, atMillis);
+            case Event.SelectorRemoved e -> SelectorClusterEvents.removed(tables, e, atMillis);
+            case Event.SelectorsApplied e -> SelectorClusterEvents.applied(tables, e, atMillis);
             case Event.JobSet e -> JobClusterEvents.watch(tables, e.job().id(), atMillis);
             case Event.JobRemoved e -> JobClusterEvents.watch(tables, e.job(), atMillis);
             case Event.JobNotStarted e -> JobClusterEvents.watch(tables, e.job(), atMillis);
@@ -317,6 +321,7 @@ public final class Chronicle {
         return tables.schedules()
                 .get(e.schedule())
                 .filter(row -> !row.failure().equals(e.reason()))
+                .filter(row -> !SelectorRule.isFailureKnown(tables, row.id(), row.volumes()))
                 .map(row -> name(row.volumes().getFirst()))
                 .<Supplier<List<NewsRow>>>map(volume ->
                         () -> List.of(row(NewsKind.SCHEDULE_FAILED, volume, "", "", 0, e.reason())))

@@ -21,7 +21,16 @@ final class IndexedTables extends DeclaredTables {
     IndexedTables(Tables rows) {
         this.rows = rows;
         Indexes indexes = new Indexes(rows);
-        watch(Schema.VOLUMES, indexes::volume);
+        ScheduleIndex schedules = new ScheduleIndex(rows);
+        watch(
+                Schema.VOLUMES,
+                (before, after) -> {
+                    indexes.volume(before, after);
+                    schedules.volume(before, after);
+                });
+        watch(Schema.JOBS, schedules::job);
+        watch(Schema.SCHEDULES, schedules::schedule);
+        watch(Schema.SELECTED, schedules::selected);
         watch(Schema.EXTENTS, indexes::extent);
         watch(Schema.LOCATIONS, indexes::location);
         watch(Schema.SNAPSHOTS, indexes::snapshot);

@@ -28,9 +28,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Maintains seven indexes, which let the leader of an idle cluster find that there is no work
- * without reading every row. They are derived from the other tables, and are updated in the same
- * write.
+ * Maintains the indexes, which let the leader of an idle cluster find that there is no work without
+ * reading every row. They are derived from the other tables, and are updated in the same write.
  *
  * <ul>
  *   <li>{@code placed}: the mirrors on each device
@@ -40,6 +39,7 @@ import java.util.TreeSet;
  *   <li>{@code published}: the volumes and snapshots of each NVMe host ({@link HostIndex})
  *   <li>{@code formerNames}: the volume that reserves each former name
  *   <li>{@code keyUse}: the number of volumes that need each master key
+ *   <li>{@code volumeSchedules} and {@code scheduleCounts}: see {@link ScheduleIndex}
  * </ul>
  */
 public final class Indexes {
@@ -66,8 +66,11 @@ public final class Indexes {
                         tables.heirs(),
                         tables.published(),
                         tables.formerNames(),
-                        tables.table(Schema.KEY_USE));
+                        tables.table(Schema.KEY_USE),
+                        tables.table(Schema.VOLUME_SCHEDULES),
+                        tables.table(Schema.SCHEDULE_COUNTS));
         all.forEach(Indexes::clear);
+        new ScheduleIndex(tables).build();
         tables.putTally(tables.tally().withVolumes(0));
         Indexes indexes = new Indexes(tables);
         tables.volumes().scan((_, row) -> indexes.volume(Optional.empty(), Optional.of(row)));

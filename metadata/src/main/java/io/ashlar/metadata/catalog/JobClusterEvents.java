@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.metadata.catalog.rules.SelectorRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
@@ -30,8 +31,13 @@ final class JobClusterEvents {
      */
     static Supplier<List<NewsRow>> watch(TablesView tables, long id, long atMillis) {
         Optional<JobRow> before = tables.jobs().get(id);
+        boolean known = isFailureKnown(tables, before);
         return () -> {
             Optional<JobRow> after = tables.jobs().get(id);
+            // A selector records only its first failure, and the recovery of its last volume.
+            if (known && isFailureKnown(tables, after)) {
+                return List.of();
+            }
             return after
                     .or(() -> before)
                     .flatMap(job ->
@@ -39,6 +45,11 @@ final class JobClusterEvents {
                     .stream()
                     .toList();
         };
+    }
+
+    private static boolean isFailureKnown(TablesView tables, Optional<JobRow> job) {
+        return job.filter(row -> SelectorRule.isFailureKnown(tables, row.id(), row.volumes()))
+                .isPresent();
     }
 
     private static Optional<NewsKind> kind(Optional<JobRow> before, Optional<JobRow> after) {

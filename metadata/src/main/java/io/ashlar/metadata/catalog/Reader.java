@@ -17,6 +17,8 @@ import io.ashlar.metadata.catalog.query.MaintenanceProgress;
 import io.ashlar.metadata.catalog.query.MirrorLists;
 import io.ashlar.metadata.catalog.query.OperationLists;
 import io.ashlar.metadata.catalog.query.Problems;
+import io.ashlar.metadata.catalog.query.ScheduleProblems;
+import io.ashlar.metadata.catalog.query.SelectorLists;
 import io.ashlar.metadata.catalog.query.ServerSpace;
 import io.ashlar.metadata.catalog.query.SnapshotLists;
 import io.ashlar.metadata.catalog.query.SubsystemLists;
@@ -95,6 +97,8 @@ public final class Reader {
                     new Answer.Holds(HoldRule.at(tables, group.clockMillis()).list(q.volume()));
             case Query.ShowFeatureLevel() -> new Answer.Abilities(Feature.latestPeerLevel());
             case Query.ListSchedules() -> new Answer.Schedules(tables.schedules().rows());
+            case Query.ListSelectors q -> SelectorLists.answer(tables, q);
+            case Query.ListScheduleProblems q -> ScheduleProblems.answer(tables, group.view(), q);
             case Query.ShowBalance q -> BalanceStatus.answer(tables, group.view(), q);
             case Query.ListJobs q -> JobLists.answer(tables, group.view(), q);
             case Query.ListDrills q -> DrillLists.answer(tables, q);

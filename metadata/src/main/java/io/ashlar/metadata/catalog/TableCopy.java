@@ -7,7 +7,9 @@ import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.catalog.rules.JobRule;
+import io.ashlar.metadata.catalog.rules.SelectorQueue;
 import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.model.Assignment;
 import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DrillRow;
@@ -16,6 +18,9 @@ import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RunnerRow;
+import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.SelectedVolume;
+import io.ashlar.metadata.model.SelectorRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.TableRow;
@@ -27,6 +32,7 @@ import io.ashlar.metadata.table.Tables;
 import io.ashlar.metadata.table.TablesView;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -56,6 +62,8 @@ public final class TableCopy {
         tables.snapshots().scan((_, row) -> to.accept(new TableRow.Snapshot(row)));
         tables.schedules().scan((_, row) -> to.accept(new TableRow.Schedule(row)));
         tables.jobs().scan((_, row) -> to.accept(new TableRow.Job(row)));
+        tables.table(Schema.SELECTORS).scan((_, row) -> to.accept(new TableRow.Selector(row)));
+        tables.table(Schema.SELECTED).scan((_, row) -> to.accept(new TableRow.Selected(row)));
         tables.runners().scan((_, row) -> to.accept(new TableRow.Runner(row)));
         tables.backups().scan((_, row) -> to.accept(new TableRow.Backup(row)));
         tables.table(Schema.DRILLS).scan((_, row) -> to.accept(new TableRow.Drill(row)));
@@ -79,6 +87,10 @@ public final class TableCopy {
             case TableRow.Snapshot(var r) -> add("snapshot", tables.snapshots(), r.key(), r);
             case TableRow.Schedule(var r) -> add("schedule", tables.schedules(), r.id(), r);
             case TableRow.Job(var r) -> add("job", tables.jobs(), r.id(), r);
+            case TableRow.Selector(var r) ->
+                    add("selector", tables.table(Schema.SELECTORS), r.id(), r);
+            case TableRow.Selected(var r) ->
+                    add("selected volume", tables.table(Schema.SELECTED), r.volume(), r);
             case TableRow.Runner(var r) -> add("runner", tables.runners(), r.id(), r);
             case TableRow.Backup(var r) -> add("backup", tables.backups(), r.volume(), r);
             case TableRow.Drill(var r) -> add("drill", tables.table(Schema.DRILLS), r.job(), r);
@@ -125,8 +137,40 @@ public final class TableCopy {
                                                 + volume
                                                 + " is missing, or is not published to its rewrite"));
         tables.table(Schema.DRILLS).scan((_, drill) -> check(tables, drill));
+        completeSelectors(tables, next);
         checkFormerNames(tables);
         Indexes.rebuild(tables);
+    }
+
+    /** An export lacks the queue of changed volumes, so the leader compares all volumes again. */
+    private static void completeSelectors(Tables tables, Counters next) {
+        List<SelectorRow> selectors = tables.table(Schema.SELECTORS).rows();
+        for (SelectorRow row : selectors) {
+            check(
+                    row.id() > 0 && row.id() < next.nextVolume(),
+                    () -> "selector " + row.id() + " has an id that was never allocated");
+            check(!row.labels().isEmpty(), () -> "selector " + row.id() + " has no labels");
+        }
+        List<SelectedVolume> selected = tables.table(Schema.SELECTED).rows();
+        for (SelectedVolume row : selected) {
+            check(
+                    JobRule.isAlive(tables, row.volume()),
+                    () -> "selected volume " + row.volume() + " is missing");
+            for (Assignment assignment : row.assignments()) {
+                long id = assignment.schedule();
+                check(
+                        tables.jobs()
+                                .get(id)
+                                .map(JobRow::volumes)
+                                .or(() -> tables.schedules().get(id).map(ScheduleRow::volumes))
+                                .map(List.of(row.volume())::equals)
+                                .orElse(id < next.nextVolume()),
+                        () -> "schedule " + id + " does not belong to volume " + row.volume());
+            }
+        }
+        if (!selectors.isEmpty() || !selected.isEmpty()) {
+            SelectorQueue.restartScan(tables);
+        }
     }
 
     private static void checkFormerNames(Tables tables) {

@@ -9,6 +9,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.proto.Rows;
 import io.ashlar.metadata.proto.internal.DrillRows;
 import io.ashlar.metadata.proto.internal.Rewrites;
+import io.ashlar.metadata.proto.internal.Selectors;
 import io.ashlar.metadata.proto.internal.Warnings;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,7 @@ public final class RowMessages {
 
     /** The outer classes of the {@code .proto} files that have rows. */
     private static final List<Class<?>> FILES =
-            List.of(Rows.class, Rewrites.class, Warnings.class, DrillRows.class);
+            List.of(Rows.class, Rewrites.class, Warnings.class, Selectors.class, DrillRows.class);
 
     private static final Map<Class<?>, Codec> CODECS = new ConcurrentHashMap<>();
 

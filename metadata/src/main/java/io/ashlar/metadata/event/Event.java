@@ -11,6 +11,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.Assignment;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.CertificateRow;
 import io.ashlar.metadata.model.ClusterSettings;
@@ -43,6 +44,7 @@ import io.ashlar.metadata.model.RequestResult;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -1046,4 +1048,73 @@ public sealed interface Event {
     @Internal
     record DrillEnded(DrillRun run, String failure, boolean damaged, long atMillis)
             implements Event {}
+
+    /**
+     * A selector was created with the next id, or the one with these labels and this purpose
+     * changed.
+     */
+    @Internal
+    record SelectorSet(Map<String, String> labels, ScheduleSettings settings) implements Event {
+        /** Copies the labels. */
+        public SelectorSet {
+            labels = Labels.sorted(labels);
+        }
+
+        @Override
+        public int level() {
+            return Feature.SELECTORS.peerLevel();
+        }
+    }
+
+    /** A selector was removed. Precondition: it exists. */
+    @Internal
+    record SelectorRemoved(long id) implements Event {
+        @Override
+        public int level() {
+            return Feature.SELECTORS.peerLevel();
+        }
+    }
+
+    /**
+     * The derived schedules of some volumes were created, changed or removed. New schedules get the
+     * next ids.
+     *
+     * @param revision a precondition: the number of selector events so far
+     * @param scanPosition the id of the next volume to compare with the selectors; 0 if none is
+     *     left
+     */
+    @Internal
+    record SelectorsApplied(long revision, long atMillis, List<Change> changes, long scanPosition)
+            implements Event {
+
+        /**
+         * The new assignments of a volume. Derived schedules that they lack are removed.
+         *
+         * @param version the volume's number in the queue of changed volumes, or 0. If it has
+         *     another one now, this change is skipped
+         */
+        public record Change(VolumeId volume, long version, List<Planned> assignments) {
+            /** Copies the list. */
+            public Change {
+                assignments = List.copyOf(assignments);
+            }
+        }
+
+        /**
+         * An assignment.
+         *
+         * @param settings present if its schedule is to be changed or, if it has none, created
+         */
+        public record Planned(Assignment assignment, Optional<ScheduleSettings> settings) {}
+
+        /** Copies the list. */
+        public SelectorsApplied {
+            changes = List.copyOf(changes);
+        }
+
+        @Override
+        public int level() {
+            return Feature.SELECTORS.peerLevel();
+        }
+    }
 }

@@ -64,7 +64,9 @@ public enum Feature {
     /** Records of certificates that expire soon. */
     CERTIFICATES(10, 0),
     /** Restore drills of backup schedules. */
-    RESTORE_DRILLS(11, 0);
+    RESTORE_DRILLS(11, 0),
+    /** Selectors, which give schedules to the volumes with certain labels. */
+    SELECTORS(11, 0);
 
     private final int peerLevel;
     private final int serverLevel;

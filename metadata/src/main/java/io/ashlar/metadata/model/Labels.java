@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The rules for a volume's labels. Keys have the syntax of Kubernetes label keys. */
 @Internal
@@ -20,6 +21,9 @@ public final class Labels {
 
     /** The maximum size of all keys and values of a volume, in UTF-8. */
     public static final int MAX_TOTAL_BYTES = 8 << 10;
+
+    /** The label that marks a new volume from its creation until its restore is complete. */
+    public static final String RESTORING = "ashlar.io/restoring";
 
     private static final Pattern KEY =
             Pattern.compile(
@@ -69,6 +73,13 @@ public final class Labels {
         return labels.entrySet().stream()
                 .mapToLong(label -> Utf8.length(label.getKey()) + Utf8.length(label.getValue()))
                 .sum();
+    }
+
+    /** Returns labels as {@code KEY=VALUE,KEY=VALUE}. Cluster events store this text. */
+    public static String text(Map<String, String> labels) {
+        return sorted(labels).entrySet().stream()
+                .map(label -> label.getKey() + "=" + label.getValue())
+                .collect(Collectors.joining(","));
     }
 
     /** Returns an unmodifiable copy that is sorted by key. */

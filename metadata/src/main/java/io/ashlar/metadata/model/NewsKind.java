@@ -141,7 +141,19 @@ public enum NewsKind {
     DRILL_SUCCEEDED,
     /** A restore drill failed. Fields: as for {@link #DRILL_SUCCEEDED}, but text is the error. */
     @Internal
-    DRILL_FAILED;
+    DRILL_FAILED,
+    /** A selector was created or changed. Fields: other (its labels), text (its purpose). */
+    @Internal
+    SELECTOR_SET,
+    /** A selector was removed. Fields: other (its labels), text (its purpose). */
+    @Internal
+    SELECTOR_REMOVED,
+    /**
+     * A volume no longer matches a selector. Fields: volume, other (the selector's labels), text
+     * (its purpose).
+     */
+    @Internal
+    SELECTOR_UNMATCHED;
 
     /** Whether the field "other" has the name of the token that made the change, if one did. */
     public boolean namesToken() {

@@ -64,6 +64,12 @@ public record Problem(String kind, String subject, String message) {
     /** The restore drill of a volume's backup schedule has failed, or is overdue. */
     @Internal public static final String DRILL = "drill";
 
+    /** The schedules that a selector gave to several volumes fail. The subject is its labels. */
+    @Internal public static final String SELECTOR_FAILING = "selector-failing";
+
+    /** Volumes match a selector, and cannot get its schedule. The subject is its labels. */
+    @Internal public static final String SELECTOR_BLOCKED = "selector-blocked";
+
     /** Backups are scheduled, and no runner is alive. */
     public static final String NO_RUNNER = "no-runner";
 

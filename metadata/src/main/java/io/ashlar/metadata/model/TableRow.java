@@ -52,6 +52,14 @@ public sealed interface TableRow {
     @Internal
     record Rewrite(RewriteRow row) implements TableRow {}
 
+    /** A row of the selectors table. */
+    @Internal
+    record Selector(SelectorRow row) implements TableRow {}
+
+    /** A row of the table of the volumes that match a selector. */
+    @Internal
+    record Selected(SelectedVolume row) implements TableRow {}
+
     /**
      * A row of the requests table.
      *

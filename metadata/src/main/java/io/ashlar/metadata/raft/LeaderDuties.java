@@ -20,6 +20,7 @@ import io.ashlar.metadata.catalog.Reader;
 import io.ashlar.metadata.catalog.Reconnects;
 import io.ashlar.metadata.catalog.Repairs;
 import io.ashlar.metadata.catalog.Schedules;
+import io.ashlar.metadata.catalog.SelectorSync;
 import io.ashlar.metadata.catalog.Sessions;
 import io.ashlar.metadata.catalog.SlowDevices;
 import io.ashlar.metadata.codec.BatchCodec;
@@ -483,6 +484,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             copies.poll(view, observed, now);
             due.addAll(balancer.due(view, group(0), now));
             due.addAll(schedules.due(view, observed.reports(), System.currentTimeMillis(), now));
+            due.addAll(SelectorSync.due(view));
             due.addAll(jobs.due(view, observed.nowMillis(), now));
             due.addAll(DrillSpace.due(view, observed.reports()));
             due.addAll(MaintenanceExpiry.due(view, observed.nowMillis()));

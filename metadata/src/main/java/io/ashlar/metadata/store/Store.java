@@ -33,7 +33,10 @@ public final class Store implements AutoCloseable {
      * The key under which the last log entry that the indexes reflect is stored. A version that
      * lacks one of the indexes does not update it.
      */
-    private static final byte[] INDEXED_KEY = Keys.text("indexed_2");
+    private static final byte[] INDEXED_KEY = Keys.text("indexed_3");
+
+    /** The same for the versions that lack the indexes of schedules. */
+    private static final byte[] SECOND_INDEXED_KEY = Keys.text("indexed_2");
 
     /** The same for the versions that lack the index of master keys. */
     private static final byte[] FIRST_INDEXED_KEY = Keys.text("indexed");
@@ -133,6 +136,7 @@ public final class Store implements AutoCloseable {
                             .array();
             bytes.put(Database.DEFAULT, APPLIED_KEY, applied);
             bytes.put(Database.DEFAULT, FIRST_INDEXED_KEY, applied);
+            bytes.put(Database.DEFAULT, SECOND_INDEXED_KEY, applied);
             bytes.put(Database.DEFAULT, INDEXED_KEY, applied);
             write(bytes);
             return result;

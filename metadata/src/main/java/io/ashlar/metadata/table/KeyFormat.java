@@ -14,6 +14,7 @@ import io.ashlar.metadata.model.ServerVolume;
 import io.ashlar.metadata.model.SnapshotHeir;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.TokenKey;
+import io.ashlar.metadata.model.VolumeSchedule;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.UUID;
@@ -101,6 +102,11 @@ public record KeyFormat<K>(Comparator<K> order, Layout<K> layout) {
                                     Optional.of(in.number())
                                             .filter(id -> id != 0)
                                             .map(SnapshotId::new)));
+
+    static final KeyFormat<VolumeSchedule> VOLUME_SCHEDULE =
+            natural(
+                    (out, key) -> out.number(key.volume().value()).number(key.schedule()),
+                    in -> new VolumeSchedule(new VolumeId(in.number()), in.number()));
 
     static final KeyFormat<TokenKey> TOKEN_KEY =
             natural(

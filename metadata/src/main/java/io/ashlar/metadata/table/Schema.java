@@ -27,6 +27,8 @@ import io.ashlar.metadata.model.ReceiptRange;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.SelectedVolume;
+import io.ashlar.metadata.model.SelectorRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerVolume;
 import io.ashlar.metadata.model.SnapshotHeir;
@@ -39,6 +41,7 @@ import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeExtent;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSchedule;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -368,6 +371,54 @@ public final class Schema {
                     "certificates",
                     KeyFormat.TEXT,
                     message(CertificateRow.class),
+                    StorageFormat.ORIGINAL);
+
+    /** The selectors, by id. */
+    public static final TableSpec<Long, SelectorRow> SELECTORS =
+            declare(
+                    "selectors",
+                    KeyFormat.NUMBER,
+                    message(SelectorRow.class),
+                    StorageFormat.SCHEDULE_OPTIONS);
+
+    /** The volumes that match a selector, and the schedules that were derived for them. */
+    public static final TableSpec<VolumeId, SelectedVolume> SELECTED =
+            declare(
+                    "selected",
+                    KeyFormat.VOLUME,
+                    message(SelectedVolume.class),
+                    StorageFormat.SCHEDULE_OPTIONS);
+
+    /** Maps a volume to the number of its changes since it was compared with the selectors. */
+    public static final TableSpec<VolumeId, Long> SELECTOR_QUEUE =
+            declare(
+                    "selector_queue",
+                    KeyFormat.VOLUME,
+                    KeyFormat.NUMBER.layout(),
+                    StorageFormat.SCHEDULE_OPTIONS);
+
+    /** The progress of comparing the volumes with the selectors, as named numbers. */
+    public static final TableSpec<String, Long> SELECTOR_PROGRESS =
+            declare(
+                    "selector_progress",
+                    KeyFormat.TEXT,
+                    KeyFormat.NUMBER.layout(),
+                    StorageFormat.SCHEDULE_OPTIONS);
+
+    /** An index: the ids of each volume's snapshot schedules and backup schedules. */
+    public static final TableSpec<VolumeSchedule, Long> VOLUME_SCHEDULES =
+            declare(
+                    "volume_schedules",
+                    KeyFormat.VOLUME_SCHEDULE,
+                    KeyFormat.NUMBER.layout(),
+                    StorageFormat.ORIGINAL);
+
+    /** An index: the numbers of schedules, and of each selector's volumes. */
+    public static final TableSpec<String, Long> SCHEDULE_COUNTS =
+            declare(
+                    "schedule_counts",
+                    KeyFormat.TEXT,
+                    KeyFormat.NUMBER.layout(),
                     StorageFormat.ORIGINAL);
 
     /** Maps a master key, as {@code NAME:FINGERPRINT}, to the number of volumes that need it. */

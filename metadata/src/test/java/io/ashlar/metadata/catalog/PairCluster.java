@@ -22,6 +22,7 @@ import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
@@ -50,7 +51,8 @@ import java.util.UUID;
  *
  * <p>Volume db is a clone of a scheduled snapshot of volume base. Both have a snapshot schedule,
  * and mirrors on the servers 1 and 2. Volume db also has a backup schedule. Volume other is on
- * server 3. Server n has device n, and every volume has one extent.
+ * server 3. Server n has device n, and every volume has one extent. Volume db matches a selector,
+ * which its own snapshot schedule overrides.
  */
 final class PairCluster {
 
@@ -59,6 +61,7 @@ final class PairCluster {
     static final Duration STEP = Duration.ofSeconds(5);
     static final Period HOURLY = new Period(3600);
     static final BackupTask TASK = new BackupTask("/store", "", BackupTask.Keep.ALL);
+    static final Map<String, String> GOLD = Map.of("tier", "gold");
     static final VolumePolicy TWO_MIRRORS = new VolumePolicy(2, 1);
 
     private static final String PEER = "peer@localhost:1";
@@ -112,6 +115,11 @@ final class PairCluster {
         other = create(newVolume("other", new VolumePolicy(1, 1)), PairStorage.WORK / 2);
         accepted(new Command.SetJob(List.of("db"), new Recurrence(HOURLY, 0), TASK, millis));
         job = tables.jobs().rows().getFirst().id();
+        accepted(new Command.SetLabels("db", GOLD, Set.of()));
+        accepted(
+                new Command.SetSelector(
+                        GOLD, ScheduleSettings.ofSnapshots(new Recurrence(HOURLY, 0), 1)));
+        accepted(new Command.ApplySelectors());
         accepted(new Command.RegisterRunner(RUNNER, "runner"));
         accepted(
                 new Command.AdvertiseNvme(

@@ -11,6 +11,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.BackupRow;
+import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.DeviceClass;
@@ -33,6 +34,7 @@ import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.StorageQuota;
@@ -73,6 +75,7 @@ final class PairCommands {
             cluster.snapshots(id).forEach(row -> all.onSnapshot(volume, row));
         }
         all.onSchedules();
+        all.onSelectors();
         all.onDrills();
         all.onMirrors();
         all.onServer(2);
@@ -105,6 +108,7 @@ final class PairCommands {
                 new Command.UnpublishVolume(name, "", 0),
                 new Command.RenameVolume(name, "renamed", true),
                 new Command.SetLabels(name, Map.of("team", "a"), Set.of(RewriteRow.LABEL)),
+                new Command.SetLabels(name, Map.of(), PairCluster.GOLD.keySet()),
                 new Command.FlattenVolume(id),
                 new Command.SetSchedule(List.of(name), PairCluster.HOURLY, 0, 1),
                 withToken(new Command.RecordRequest(name, "handover")),
@@ -229,6 +233,24 @@ final class PairCommands {
                 new Command.CreateDrillVolume(run, ID, cluster.db, PairCluster.MIB, List.of(0L)),
                 new Command.DeleteDrillVolume(run, volume),
                 new Command.EndDrill(run, "the store is gone", false));
+    }
+
+    private void onSelectors() {
+        add(
+                new Command.SetSelector(
+                        PairCluster.GOLD,
+                        ScheduleSettings.ofSnapshots(new Recurrence(new Period(7200), 0), 1)),
+                new Command.SetSelector(
+                        PairCluster.GOLD,
+                        ScheduleSettings.ofBackups(
+                                new Recurrence(PairCluster.HOURLY, 0),
+                                new BackupTask("/other", "", BackupTask.Keep.ALL),
+                                Optional.empty())),
+                new Command.ApplySelectors());
+        cluster.tables
+                .table(Schema.SELECTORS)
+                .rows()
+                .forEach(row -> add(new Command.RemoveSelector(row.id())));
     }
 
     private void onMirrors() {

@@ -3,8 +3,11 @@ package io.ashlar.metadata.catalog;
 import static io.ashlar.metadata.catalog.Cluster.device;
 import static io.ashlar.metadata.catalog.Cluster.server;
 
+import io.ashlar.common.config.Period;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.MaintenanceWindow;
+import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.ServerLoad;
 import java.time.Duration;
 import java.util.List;
@@ -16,6 +19,7 @@ enum PeriodicTask {
     REPAIRS(Repairs.class),
     BALANCER(Balancer.class),
     SCHEDULES(Schedules.class),
+    SELECTORS(SelectorSync.class),
     JOBS(JobScheduler.class),
     DRILL_SPACE(DrillSpace.class),
     MAINTENANCE(MaintenanceExpiry.class),
@@ -38,6 +42,7 @@ enum PeriodicTask {
                     case SCHEDULES ->
                             c.schedules.due(
                                     c.tables, c.group().observed().reports(), c.millis, c.nanos);
+                    case SELECTORS -> SelectorSync.due(c.tables);
                     case JOBS -> c.jobs.due(c.tables, c.millis, c.nanos);
                     case DRILL_SPACE -> DrillSpace.due(c.tables, c.group().observed().reports());
                     case MAINTENANCE -> MaintenanceExpiry.due(c.tables, c.millis);
@@ -75,6 +80,12 @@ enum PeriodicTask {
                 c.submit(new Command.SetSchedule(List.of("db"), PairCluster.HOURLY, 0, 1));
                 c.millis += Duration.ofHours(1).toMillis();
             }
+            case SELECTORS ->
+                    c.submit(
+                            new Command.SetSelector(
+                                    PairCluster.GOLD,
+                                    ScheduleSettings.ofSnapshots(
+                                            new Recurrence(new Period(60), 0), 1)));
             case JOBS -> c.runnerBusy = false;
             case DRILL_SPACE -> {
                 c.workers.startDrill(PairCluster.MIB);

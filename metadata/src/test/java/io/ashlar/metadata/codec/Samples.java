@@ -23,6 +23,7 @@ import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.LeaseBasis;
 import io.ashlar.metadata.event.MemberEvent;
+import io.ashlar.metadata.model.Assignment;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.CertificateRow;
@@ -89,6 +90,10 @@ import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.ScheduleSettings;
+import io.ashlar.metadata.model.SelectedVolume;
+import io.ashlar.metadata.model.SelectorRow;
+import io.ashlar.metadata.model.SelectorStatus;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
@@ -114,6 +119,7 @@ import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSchedule;
 import io.ashlar.metadata.model.VolumeState;
 import io.ashlar.metadata.model.VolumeUsage;
 import io.ashlar.metadata.model.VolumeView;
@@ -126,6 +132,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** At least one sample of every encoded type, with a distinct value in every field. */
 public final class Samples {
@@ -357,6 +364,21 @@ public final class Samples {
                     AT,
                     AT + 1);
 
+    private static final ScheduleSettings SELECTED_BACKUPS =
+            ScheduleSettings.ofBackups(
+                    new Recurrence(new Period(86_400), 9000),
+                    new BackupTask("/store", "/key", new BackupTask.Keep(1, 2, 3, 4, 5)),
+                    Optional.of(new Period(604_800)));
+    private static final SelectorRow SELECTOR = new SelectorRow(320, LABELS, SELECTED_BACKUPS);
+    private static final Assignment ASSIGNMENT =
+            new Assignment(List.of(320L, 321L), Assignment.State.SCHEDULED, 322);
+    private static final SelectedVolume SELECTED =
+            new SelectedVolume(
+                    VOLUME,
+                    Stream.of(Assignment.State.values())
+                            .map(state -> new Assignment(List.of(320L), state, 322))
+                            .toList());
+
     static List<Event> events() {
         return List.of(
                 new Event.ClusterFormed(CLUSTER),
@@ -526,7 +548,22 @@ public final class Samples {
                         List.of(LOCATION_ROW),
                         List.of(4096L)),
                 new Event.DrillVolumeDeleted(DRILL_RUN, VOLUME),
-                new Event.DrillEnded(DRILL_RUN, "a pack is missing", true, AT));
+                new Event.DrillEnded(DRILL_RUN, "a pack is missing", true, AT),
+                new Event.SelectorSet(LABELS, SELECTED_BACKUPS),
+                new Event.SelectorRemoved(320),
+                new Event.SelectorsApplied(
+                        4,
+                        AT,
+                        List.of(
+                                new Event.SelectorsApplied.Change(
+                                        VOLUME,
+                                        2,
+                                        List.of(
+                                                new Event.SelectorsApplied.Planned(
+                                                        ASSIGNMENT, Optional.of(SELECTED_BACKUPS)),
+                                                new Event.SelectorsApplied.Planned(
+                                                        ASSIGNMENT, Optional.empty())))),
+                        301));
     }
 
     static List<Command> commands() {
@@ -664,7 +701,12 @@ public final class Samples {
                 new Command.CreateDrillVolume(
                         DRILL_RUN, UUID_1, VOLUME, 1L << 33, List.of(4096L, 0L)),
                 new Command.DeleteDrillVolume(DRILL_RUN, VOLUME),
-                new Command.EndDrill(DRILL_RUN, "a pack is missing", true));
+                new Command.EndDrill(DRILL_RUN, "a pack is missing", true),
+                new Command.SetSelector(
+                        LABELS,
+                        ScheduleSettings.ofSnapshots(new Recurrence(new Period(3600), 60), 24)),
+                new Command.RemoveSelector(320),
+                new Command.ApplySelectors());
     }
 
     private static final ServerReport REPORT =
@@ -803,7 +845,9 @@ public final class Samples {
                                                         List.of(DEVICE),
                                                         List.of(new MirrorId(7))))))),
                 new Ask.Of(new Query.ListDrills(List.of(310L))),
-                new Ask.Of(new Query.NextDrill(7)));
+                new Ask.Of(new Query.NextDrill(7)),
+                new Ask.Of(new Query.ListSelectors(true)),
+                new Ask.Of(new Query.ListScheduleProblems("db")));
     }
 
     static List<Reply> replies() {
@@ -1202,7 +1246,21 @@ public final class Samples {
                         new Answer.Drills(
                                 List.of(DRILL, DrillRow.created(311, Optional.empty(), AT)),
                                 List.of(JOB))),
-                new Reply.Answered(new Answer.TablePart(List.of(new TableRow.Drill(DRILL)), true)));
+                new Reply.Answered(new Answer.TablePart(List.of(new TableRow.Drill(DRILL)), true)),
+                new Reply.Answered(
+                        new Answer.Selectors(
+                                List.of(new SelectorStatus(SELECTOR, 1, 2, 3, 4, 5)),
+                                List.of(SELECTED),
+                                true)),
+                new Reply.Answered(
+                        new Answer.ScheduleProblems(
+                                List.of(new Problem(Problem.SELECTOR_BLOCKED, "db", "why")))),
+                new Reply.Answered(
+                        new Answer.TablePart(
+                                List.of(
+                                        new TableRow.Selector(SELECTOR),
+                                        new TableRow.Selected(SELECTED)),
+                                true)));
     }
 
     /** Puts one row into every table. */
@@ -1228,6 +1286,12 @@ public final class Samples {
         tables.ended().put(5L, new EndedSnapshot(16_389, snapshot));
         tables.schedules().put(SCHEDULE_ROW.id(), SCHEDULE_ROW);
         tables.jobs().put(JOB.id(), JOB);
+        tables.table(Schema.SELECTORS).put(SELECTOR.id(), SELECTOR);
+        tables.table(Schema.SELECTED).put(VOLUME, SELECTED);
+        tables.table(Schema.SELECTOR_QUEUE).put(VOLUME, 2L);
+        tables.table(Schema.SELECTOR_PROGRESS).put("scan", 301L);
+        tables.table(Schema.VOLUME_SCHEDULES).put(new VolumeSchedule(VOLUME, 322), 322L);
+        tables.table(Schema.SCHEDULE_COUNTS).put("jobs", 3L);
         tables.runners().put(RUNNER.id(), RUNNER);
         tables.table(Schema.DRILLS).put(DRILL.job(), DRILL);
         tables.backups().put(VOLUME, BACKUP);

@@ -3,6 +3,7 @@ package io.ashlar.ops.action;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
@@ -19,7 +20,7 @@ import java.util.UUID;
  */
 public final class RepeatableRestore {
 
-    static final String RESTORING = "ashlar.io/restoring";
+    static final String RESTORING = Labels.RESTORING;
     static final String RESTORED_BY = "ashlar.io/restored-by";
 
     /**

@@ -91,6 +91,12 @@ public record EventsReport(List<Event> events) implements Report {
                     "the restore drill of %s from %s succeeded".formatted(volumes(row), row.text());
             case DRILL_FAILED ->
                     "the restore drill of %s failed: %s".formatted(volumes(row), row.text());
+            case SELECTOR_SET -> "selector %s schedules %s".formatted(row.other(), row.text());
+            case SELECTOR_REMOVED ->
+                    "selector %s no longer schedules %s".formatted(row.other(), row.text());
+            case SELECTOR_UNMATCHED ->
+                    "volume %s no longer matches selector %s, which schedules %s"
+                            .formatted(row.volume(), row.other(), row.text());
             case VOLUME_DELETED -> "volume " + row.volume() + " was deleted";
             case VOLUME_TAKEN_OVER ->
                     row.server() + " took over volume " + row.volume() + " from " + row.other();

@@ -101,6 +101,7 @@ final class CloneReferences {
         }
         ScheduleChanges.forget(tables, volume.id());
         JobChanges.forget(tables, volume.id());
+        SelectorChanges.forget(tables, volume.id());
         List<SnapshotRow> snapshots = Views.snapshots(tables, volume.id());
         snapshots.stream()
                 .filter(row -> !(keepSnapshots && row.taken()))

@@ -39,6 +39,9 @@ public final class EventApplier {
             case Event.SnapshotDeleted e -> SnapshotChanges.deleted(tables, e);
             case Event.SnapshotAdvanced e -> SnapshotGroupChanges.advanced(tables, e);
             case Event.SnapshotGivenUp e -> SnapshotGroupChanges.givenUp(tables, e);
+            case Event.SelectorSet e -> SelectorChanges.set(tables, e);
+            case Event.SelectorRemoved e -> SelectorChanges.removed(tables, e);
+            case Event.SelectorsApplied e -> SelectorChanges.applied(tables, e);
             case Event.ScheduleSet e -> ScheduleChanges.set(tables, e);
             case Event.ScheduleRemoved e -> ScheduleChanges.removed(tables, e);
             case Event.ScheduleFired e -> ScheduleChanges.fired(tables, e);

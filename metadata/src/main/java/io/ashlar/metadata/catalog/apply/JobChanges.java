@@ -6,7 +6,9 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
 import io.ashlar.metadata.catalog.rules.JobRule;
+import io.ashlar.metadata.catalog.rules.SelectorRule;
 import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.JobRow;
@@ -51,21 +53,28 @@ final class JobChanges {
         Optional<JobRow> before = tables.jobs().get(job.id());
         boolean isNew = job.id() == e.expected().nextVolume();
         boolean fits = isNew ? tables.cluster().next().equals(e.expected()) : before.isPresent();
+        List<JobRow> conflicting =
+                VolumeSchedules.jobs(tables, job.volumes()).stream().filter(job::excludes).toList();
         if (!fits
                 || !job.volumes().stream().allMatch(volume -> JobRule.isAlive(tables, volume))
-                || tables.jobs().rows().stream().anyMatch(job::excludes)) {
+                || !conflicting.stream().allMatch(row -> SelectorRule.isDerived(tables, row))) {
             return new Stale("the counters, a volume or a job changed");
         }
         if (isNew) {
             tables.putCluster(tables.cluster().withNext(e.expected().afterSnapshots(1)));
         } else {
-            // The new settings may fix the error, so a failed job does not wait for its retry.
-            JobState state = before.orElseThrow().state();
-            job = job.with(state.failures() > 0 ? state.request() : state);
+            job = job.with(stateAfterChange(before.orElseThrow()));
         }
+        SelectorChanges.override(
+                tables, job.id(), job.volumes(), conflicting.stream().map(JobRow::id).toList());
         tables.jobs().put(job.id(), job);
         DrillChanges.schedule(tables, job.id(), drillEvery, atMillis);
         return new Applied(JobRule.answer(tables, job));
+    }
+
+    /** New settings may fix an error, so a failed job does not wait for its retry. */
+    static JobState stateAfterChange(JobRow before) {
+        return before.state().failures() > 0 ? before.state().request() : before.state();
     }
 
     static ApplyResult removed(Tables tables, Event.JobRemoved e) {
@@ -161,10 +170,10 @@ final class JobChanges {
     /** Removes a deleted volume from all jobs. A job is removed with its last volume. */
     static void forget(Tables tables, VolumeId volume) {
         tables.backups().remove(volume);
-        for (JobRow job : tables.jobs().rows()) {
+        for (JobRow job : VolumeSchedules.jobs(tables, List.of(volume))) {
             if (job.volumes().equals(List.of(volume))) {
                 remove(tables, job);
-            } else if (job.volumes().contains(volume)) {
+            } else {
                 deleteSnapshots(tables, job.id(), volume);
                 tables.jobs().put(job.id(), job.without(volume));
             }
@@ -183,7 +192,7 @@ final class JobChanges {
         tables.jobs().put(job.id(), job.with(state));
     }
 
-    private static void remove(Tables tables, JobRow job) {
+    static void remove(Tables tables, JobRow job) {
         release(tables, job);
         DrillChanges.forget(tables, job.id());
         tables.jobs().remove(job.id());

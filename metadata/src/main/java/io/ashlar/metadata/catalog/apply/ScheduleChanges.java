@@ -4,7 +4,9 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.rules.SelectorRule;
 import io.ashlar.metadata.catalog.rules.StorageQuotaRule;
+import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.SnapshotKey;
@@ -25,14 +27,23 @@ final class ScheduleChanges {
                 e.schedule().volumes().stream()
                         .map(tables.volumes()::get)
                         .anyMatch(row -> row.filter(v -> !v.deleted()).isEmpty());
+        List<ScheduleRow> conflicting =
+                VolumeSchedules.snapshots(tables, e.schedule().volumes()).stream()
+                        .filter(e.schedule()::excludes)
+                        .toList();
         if (gone
                 || (isNew && !tables.cluster().next().equals(e.expected()))
-                || tables.schedules().rows().stream().anyMatch(e.schedule()::excludes)) {
+                || !conflicting.stream().allMatch(row -> SelectorRule.isDerived(tables, row))) {
             return new Stale("the id counters or a volume changed");
         }
         if (isNew) {
             tables.putCluster(tables.cluster().withNext(e.expected().afterSnapshots(1)));
         }
+        SelectorChanges.override(
+                tables,
+                e.schedule().id(),
+                e.schedule().volumes(),
+                conflicting.stream().map(ScheduleRow::id).toList());
         tables.schedules().put(e.schedule().id(), e.schedule());
         return new Applied(new Answer.Schedules(List.of(e.schedule())));
     }
@@ -107,14 +118,12 @@ final class ScheduleChanges {
 
     /** Removes a deleted volume from all schedules. A schedule is removed with its last volume. */
     static void forget(Tables tables, VolumeId volume) {
-        for (ScheduleRow row : tables.schedules().rows()) {
-            if (row.volumes().contains(volume)) {
-                ScheduleRow now = row.without(volume);
-                if (now.volumes().isEmpty()) {
-                    tables.schedules().remove(row.id());
-                } else {
-                    tables.schedules().put(row.id(), now);
-                }
+        for (ScheduleRow row : VolumeSchedules.snapshots(tables, List.of(volume))) {
+            ScheduleRow now = row.without(volume);
+            if (now.volumes().isEmpty()) {
+                tables.schedules().remove(row.id());
+            } else {
+                tables.schedules().put(row.id(), now);
             }
         }
     }

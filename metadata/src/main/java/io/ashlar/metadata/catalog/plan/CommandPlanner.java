@@ -68,6 +68,9 @@ public final class CommandPlanner {
             case Command.DeleteSnapshot c -> SnapshotPlans.delete(tables, c);
             case Command.AdvanceSnapshot c -> SnapshotGroupPlans.advance(tables, c);
             case Command.GiveUpSnapshot c -> SnapshotGroupPlans.giveUp(tables, c);
+            case Command.SetSelector c -> SelectorPlans.set(tables, leader, c);
+            case Command.RemoveSelector c -> SelectorPlans.remove(tables, c);
+            case Command.ApplySelectors() -> SelectorPlans.apply(tables, leader);
             case Command.SetSchedule c -> SchedulePlans.set(tables, leader, c);
             case Command.RemoveSchedule c -> SchedulePlans.remove(tables, c);
             case Command.FireSchedule c -> SchedulePlans.fire(tables, leader, c);

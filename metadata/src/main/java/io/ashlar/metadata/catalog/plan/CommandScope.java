@@ -10,6 +10,7 @@ import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.table.TablesView;
@@ -141,6 +142,9 @@ record CommandScope(Role role, List<String> names, String text) {
                                     .stream()
                                     .toList(),
                             "");
+            case Command.SetSelector c -> admin("selector " + Labels.text(c.labels()) + " was set");
+            case Command.RemoveSelector c -> admin("selector " + c.id() + " was removed");
+            case Command.ApplySelectors() -> admin("");
             case Command.DrainServer c -> admin(c.server() + drain(c.draining()));
             case Command.DrainDevice c ->
                     admin(device(tables, c.server(), c.device()) + drain(c.draining()));

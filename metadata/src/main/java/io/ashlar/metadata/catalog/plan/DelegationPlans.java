@@ -78,6 +78,7 @@ final class DelegationPlans {
         if (!scope.names().stream().allMatch(token::covers)) {
             throw outsidePrefix();
         }
+        SelectorPlans.checkKeepsBackups(tables, token, request.command());
         Decision inner =
                 switch (request.command()) {
                     case Command.RecordRequest c -> record(c);

@@ -11,7 +11,10 @@ import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.catalog.rules.JobRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.ScheduleCounts;
+import io.ashlar.metadata.catalog.rules.SelectorRule;
 import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.BackupTask;
@@ -35,12 +38,6 @@ import java.util.stream.IntStream;
  * turns them into log events.
  */
 final class JobPlans {
-    /**
-     * The maximum number of jobs. Together with the limit on runners, it bounds the size of the
-     * answer that lists both.
-     */
-    static final int MAX_JOBS = 1000;
-
     static final int MAX_RUNNERS = 256;
     private static final int MAX_TEXT = 500;
     private static final long DAY = Duration.ofDays(1).toSeconds();
@@ -63,13 +60,17 @@ final class JobPlans {
                         c.recurrence(),
                         c.task(),
                         JobState.created(c.atMillis()));
-        List<JobRow> all = tables.jobs().rows();
-        Optional<JobRow> before = all.stream().filter(job::excludes).findFirst();
+        // A derived schedule of exactly this volume is changed, and others are replaced.
+        Optional<JobRow> before =
+                VolumeSchedules.jobs(tables, volumes).stream()
+                        .filter(job::excludes)
+                        .filter(row -> volumes.size() == 1 || !SelectorRule.isDerived(tables, row))
+                        .findFirst();
         if (before.isEmpty()) {
-            if (all.size() >= MAX_JOBS) {
+            if (ScheduleCounts.roomForJobs(tables) <= 0) {
                 throw invalid(
                         "a cluster has at most %s backup schedules: name several volumes in one"
-                                .formatted(MAX_JOBS));
+                                .formatted(ScheduleCounts.MAX_JOBS));
             }
             return set(next, job, drillEvery, c.atMillis());
         }
@@ -83,6 +84,7 @@ final class JobPlans {
         }
         JobRow changed = job.withId(before.get().id()).with(before.get().state());
         return changed.equals(before.get())
+                        && !SelectorRule.isDerived(tables, changed)
                         && DrillRule.period(tables, changed.id()).equals(drillEvery)
                 ? new Answered(JobRule.answer(tables, changed))
                 : set(next, changed, drillEvery, c.atMillis());
@@ -96,7 +98,7 @@ final class JobPlans {
                         .orElseGet(() -> new Event.JobSet(next, job)));
     }
 
-    private static void check(Recurrence recurrence) {
+    static void check(Recurrence recurrence) {
         if (recurrence.every().seconds() > 366 * DAY) {
             throw invalid(
                     "the period of a backup schedule is at most a year, not " + recurrence.every());
@@ -106,7 +108,7 @@ final class JobPlans {
         }
     }
 
-    private static void check(TablesView tables, BackupTask task, List<VolumeId> volumes) {
+    static void check(TablesView tables, BackupTask task, List<VolumeId> volumes) {
         checkText("the store's location", task.store());
         BackupTask.Keep keep = task.keep();
         if (IntStream.of(keep.last(), keep.hourly(), keep.daily(), keep.weekly(), keep.monthly())
@@ -136,6 +138,9 @@ final class JobPlans {
     }
 
     static Decision remove(TablesView tables, Command.RemoveJob c) {
+        tables.jobs()
+                .get(c.job())
+                .ifPresent(job -> SelectorPlans.checkNotDerived(tables, job.id(), job.volumes()));
         return tables.jobs().get(c.job()).isEmpty()
                 ? DONE
                 : new Proposed(new Event.JobRemoved(c.job()));

@@ -102,9 +102,7 @@ final class NamingPlans {
 
     static Decision label(TablesView tables, Command.SetLabels c) {
         VolumeRow volume = Views.named(tables, c.volume());
-        Map<String, String> next = new TreeMap<>(volume.labels());
-        next.keySet().removeAll(c.remove());
-        next.putAll(c.set());
+        Map<String, String> next = labelsAfter(volume, c);
         checkLabels(c.set());
         checkLimits(next);
         for (String key : c.set().keySet()) {
@@ -116,6 +114,13 @@ final class NamingPlans {
         return next.equals(volume.labels())
                 ? unchanged(tables, volume.id())
                 : new Proposed(new Event.VolumeLabelled(volume.id(), volume.labels(), next));
+    }
+
+    static Map<String, String> labelsAfter(VolumeRow volume, Command.SetLabels c) {
+        Map<String, String> next = new TreeMap<>(volume.labels());
+        next.keySet().removeAll(c.remove());
+        next.putAll(c.set());
+        return next;
     }
 
     /** Checks the labels that a user sets. */

@@ -8,10 +8,13 @@ import io.ashlar.metadata.catalog.plan.Decision.Answered;
 import io.ashlar.metadata.catalog.plan.Decision.Proposed;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.SelectorRule;
 import io.ashlar.metadata.catalog.rules.StorageQuotaRule;
 import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Feature;
+import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.table.TablesView;
@@ -60,13 +63,9 @@ final class SchedulePlans {
 
     static Decision set(TablesView tables, LeaderView leader, Command.SetSchedule c) {
         List<VolumeId> volumes = volumes(tables, c.volumes());
-        if (c.every().seconds() > MAX_PERIOD_SECONDS || c.atSeconds() < 0 || c.atSeconds() >= DAY) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
-                    "the period of a snapshot schedule is at most a year, and its start must be a time of day");
-        }
+        check(new Recurrence(c.every(), c.atSeconds()));
         Optional<ScheduleRow> before = sameVolumes(tables, c, volumes);
-        checkKeep(tables, c, volumes, before);
+        checkKeep(tables, c, volumes);
         SnapshotPlans.checkServers(tables, leader.reports(), Feature.SNAPSHOTS, "snapshots");
         ScheduleRow row =
                 new ScheduleRow(
@@ -77,18 +76,28 @@ final class SchedulePlans {
                         c.keep(),
                         before.map(ScheduleRow::lastMillis).orElse(0L),
                         before.map(ScheduleRow::failure).orElse(""));
-        return before.filter(row::equals).isPresent()
+        return before.filter(row::equals).isPresent() && !SelectorRule.isDerived(tables, row)
                 ? new Answered(new Answer.Schedules(List.of(row)))
                 : new Proposed(new Event.ScheduleSet(tables.cluster().next(), row));
     }
 
+    static void check(Recurrence recurrence) {
+        if (recurrence.every().seconds() > MAX_PERIOD_SECONDS
+                || recurrence.atSeconds() < 0
+                || recurrence.atSeconds() >= DAY) {
+            throw new Refusal(
+                    ErrorCode.INVALID,
+                    "the period of a snapshot schedule is at most a year, and its start must be a time of day");
+        }
+    }
+
     /**
      * Finds the schedule to change. Refuses if a schedule with this period has some of the volumes,
-     * but not exactly these.
+     * but not exactly these. A derived schedule is replaced instead.
      */
     private static Optional<ScheduleRow> sameVolumes(
             TablesView tables, Command.SetSchedule c, List<VolumeId> volumes) {
-        for (ScheduleRow row : tables.schedules().rows()) {
+        for (ScheduleRow row : VolumeSchedules.snapshots(tables, volumes)) {
             if (!row.every().equals(c.every())) {
                 continue;
             }
@@ -100,7 +109,7 @@ final class SchedulePlans {
                             .filter(volumes::contains)
                             .findFirst()
                             .map(id -> Views.name(tables, id));
-            if (common.isPresent()) {
+            if (common.isPresent() && !SelectorRule.isDerived(tables, row)) {
                 throw new Refusal(
                         ErrorCode.ALREADY_EXISTS,
                         "volume '%s' already has a schedule with the period %s, for the volumes %s: remove it first with 'ashlar snapshot unschedule'"
@@ -116,18 +125,14 @@ final class SchedulePlans {
      * before it deletes the oldest.
      */
     private static void checkKeep(
-            TablesView tables,
-            Command.SetSchedule c,
-            List<VolumeId> volumes,
-            Optional<ScheduleRow> before) {
+            TablesView tables, Command.SetSchedule c, List<VolumeId> volumes) {
         if (c.keep() < 1) {
             throw new Refusal(ErrorCode.INVALID, "keep at least 1 snapshot, not " + c.keep());
         }
         for (VolumeId volume : volumes) {
             long others =
-                    tables.schedules().rows().stream()
-                            .filter(row -> before.filter(row::equals).isEmpty())
-                            .filter(row -> row.volumes().contains(volume))
+                    VolumeSchedules.snapshots(tables, List.of(volume)).stream()
+                            .filter(row -> !row.every().equals(c.every()))
                             .mapToLong(row -> row.keep() + 1L)
                             .sum();
             if (others + c.keep() >= SnapshotPlans.MAX_PER_VOLUME) {
@@ -146,9 +151,12 @@ final class SchedulePlans {
     }
 
     static Decision remove(TablesView tables, Command.RemoveSchedule c) {
-        if (tables.schedules().get(c.schedule()).isEmpty()) {
-            throw new Refusal(ErrorCode.NOT_FOUND, "no schedule " + c.schedule());
-        }
+        ScheduleRow row =
+                tables.schedules()
+                        .get(c.schedule())
+                        .orElseThrow(() ->
+                                new Refusal(ErrorCode.NOT_FOUND, "no schedule " + c.schedule()));
+        SelectorPlans.checkNotDerived(tables, row.id(), row.volumes());
         return new Proposed(new Event.ScheduleRemoved(c.schedule(), c.snapshots()));
     }
 

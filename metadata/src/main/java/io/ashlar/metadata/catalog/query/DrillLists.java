@@ -87,23 +87,22 @@ public final class DrillLists {
     }
 
     /** Reports a problem for each volume whose drill has failed or is overdue. */
-    static List<Problem> problems(TablesView tables, long now) {
+    static List<Problem> problems(TablesView tables, DrillRow row, long now) {
         List<Problem> problems = new ArrayList<>();
-        for (DrillRow row : tables.table(Schema.DRILLS).rows()) {
-            if (row.overdue(now) || row.state().failures() > 0) {
-                JobRow job = job(tables, row);
-                for (VolumeId volume : job.volumes()) {
-                    String name = Views.name(tables, volume);
-                    problems.add(
-                            new Problem(
-                                    Problem.DRILL,
-                                    name,
-                                    "the restore drill of volume '%s' from %s %s"
-                                            .formatted(
-                                                    name,
-                                                    job.task().store(),
-                                                    describe(row, job, name))));
-                }
+
+        if (row.overdue(now) || row.state().failures() > 0) {
+            JobRow job = job(tables, row);
+            for (VolumeId volume : job.volumes()) {
+                String name = Views.name(tables, volume);
+                problems.add(
+                        new Problem(
+                                Problem.DRILL,
+                                name,
+                                "the restore drill of volume '%s' from %s %s"
+                                        .formatted(
+                                                name,
+                                                job.task().store(),
+                                                describe(row, job, name))));
             }
         }
         return problems;

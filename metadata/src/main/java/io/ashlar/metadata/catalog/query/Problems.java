@@ -4,20 +4,17 @@ import io.ashlar.common.config.ShellWord;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.CopyTargets;
 import io.ashlar.metadata.catalog.rules.CopyTargets.Choice;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Placement;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
-import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.catalog.rules.VolumeNames;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Problem;
-import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeExtent;
@@ -125,22 +122,8 @@ public final class Problems {
         problems.addAll(SpaceWaits.find(tables, leader, availability));
         problems.addAll(StalledCopies.find(tables, leader));
         problems.addAll(InterruptedRewrites.find(tables, leader));
-        for (ScheduleRow schedule : tables.schedules().rows()) {
-            if (!schedule.failure().isEmpty()) {
-                for (VolumeId volume : schedule.volumes()) {
-                    String name = Views.name(tables, volume);
-                    problems.add(
-                            new Problem(
-                                    Problem.SCHEDULE,
-                                    name,
-                                    "the last snapshot of volume '%s' that was due every %s was not taken: %s"
-                                            .formatted(
-                                                    name, schedule.every(), schedule.failure())));
-                }
-            }
-        }
-        problems.addAll(JobLists.problems(tables, leader.nowMillis()));
-        problems.addAll(DrillLists.problems(tables, leader.nowMillis()));
+        problems.addAll(ScheduleProblems.find(tables, leader.nowMillis()));
+
         problems.addAll(CertificateProblems.find(tables, leader));
         problems.addAll(TokenExpiry.find(tables, leader.clockMillis()));
         problems.addAll(FillingDevices.find(tables, leader));

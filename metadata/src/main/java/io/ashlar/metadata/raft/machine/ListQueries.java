@@ -53,6 +53,7 @@ final class ListQueries implements AutoCloseable {
                 || query instanceof Query.ListSnapshots
                 || query instanceof Query.ListSchedules
                 || query instanceof Query.ListJobs
+                || query instanceof Query.ListSelectors
                 || query instanceof Query.ListDrills
                 || query instanceof Query.NextDrill
                 || (query instanceof Query.ListOperations list && list.id().isEmpty())

@@ -27,6 +27,7 @@ final class EventVisibility {
             case MIRROR_LEFT, MIRROR_RETURNED, MIRROR_MOVED, MOVE_CANCELLED -> Optional.of(row);
             case SNAPSHOT_DELETED, SNAPSHOT_GAVE_WAY, API_REQUEST -> Optional.of(row);
             case DRILL_SUCCEEDED, DRILL_FAILED -> withoutText(row);
+            case SELECTOR_UNMATCHED -> withoutText(row);
             case REWRITE_STARTED, REWRITE_ENDED -> withoutText(row);
             case SNAPSHOT_FAILED, SCHEDULE_FAILED, OVERRIDDEN -> withoutText(row);
             case BACKUP_SCHEDULED, BACKUP_UNSCHEDULED, BACKUP_FAILED, BACKUP_RECOVERED ->

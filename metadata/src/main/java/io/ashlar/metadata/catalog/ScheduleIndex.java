@@ -1,0 +1,133 @@
+package io.ashlar.metadata.catalog;
+
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.catalog.rules.ScheduleCounts;
+import io.ashlar.metadata.catalog.rules.SelectorQueue;
+import io.ashlar.metadata.catalog.rules.SelectorRule;
+import io.ashlar.metadata.model.Assignment;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.SelectedVolume;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSchedule;
+import io.ashlar.metadata.table.Schema;
+import io.ashlar.metadata.table.Tables;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Maintains the indexes of schedules, and queues the volumes whose derived schedules a write may
+ * affect. In each method, an empty value means that the row does not exist.
+ */
+final class ScheduleIndex {
+
+    /** What the indexes need of a snapshot schedule or a backup schedule. */
+    private record Indexed(long id, List<VolumeId> volumes, int keep, boolean failing) {
+        static Indexed of(JobRow row) {
+            return new Indexed(row.id(), row.volumes(), 0, !row.state().failure().isEmpty());
+        }
+
+        static Indexed of(ScheduleRow row) {
+            return new Indexed(row.id(), row.volumes(), row.keep(), !row.failure().isEmpty());
+        }
+    }
+
+    private final Tables tables;
+
+    ScheduleIndex(Tables tables) {
+        this.tables = tables;
+    }
+
+    /** Fills the empty indexes. */
+    void build() {
+        tables.jobs().scan((_, row) -> add(ScheduleCounts.JOBS, Indexed.of(row)));
+        tables.schedules()
+                .scan((_, row) -> add(ScheduleCounts.SNAPSHOT_SCHEDULES, Indexed.of(row)));
+        tables.table(Schema.SELECTED).scan((_, row) -> count(row, 1));
+    }
+
+    void volume(Optional<VolumeRow> before, Optional<VolumeRow> after) {
+        after.filter(row -> !row.deleted())
+                .filter(row -> !row.labels().equals(before.map(VolumeRow::labels).orElse(Map.of())))
+                .ifPresent(row -> SelectorQueue.add(tables, row.id()));
+    }
+
+    void job(Optional<JobRow> before, Optional<JobRow> after) {
+        changed(ScheduleCounts.JOBS, before.map(Indexed::of), after.map(Indexed::of));
+    }
+
+    void schedule(Optional<ScheduleRow> before, Optional<ScheduleRow> after) {
+        changed(ScheduleCounts.SNAPSHOT_SCHEDULES, before.map(Indexed::of), after.map(Indexed::of));
+    }
+
+    void selected(Optional<SelectedVolume> before, Optional<SelectedVolume> after) {
+        before.ifPresent(row -> count(row, -1));
+        after.ifPresent(row -> count(row, 1));
+    }
+
+    private void changed(String counter, Optional<Indexed> before, Optional<Indexed> after) {
+        if (before.equals(after)) {
+            return;
+        }
+        before.filter(Indexed::failing).ifPresent(row -> countFailure(row, -1));
+        after.filter(Indexed::failing).ifPresent(row -> countFailure(row, 1));
+        if (!before.map(Indexed::volumes).equals(after.map(Indexed::volumes))
+                || !before.map(Indexed::keep).equals(after.map(Indexed::keep))) {
+            before.ifPresent(row -> remove(counter, row));
+            after.ifPresent(row -> add(counter, row));
+            Stream.concat(before.stream(), after.stream())
+                    .flatMap(row -> row.volumes().stream())
+                    .forEach(volume -> SelectorQueue.add(tables, volume));
+        }
+    }
+
+    private void add(String counter, Indexed row) {
+        ScheduleCounts.add(tables, counter, 1);
+        for (VolumeId volume : row.volumes()) {
+            tables.table(Schema.VOLUME_SCHEDULES)
+                    .put(new VolumeSchedule(volume, row.id()), row.id());
+        }
+    }
+
+    private void remove(String counter, Indexed row) {
+        ScheduleCounts.add(tables, counter, -1);
+        for (VolumeId volume : row.volumes()) {
+            tables.table(Schema.VOLUME_SCHEDULES).remove(new VolumeSchedule(volume, row.id()));
+        }
+    }
+
+    private void countFailure(Indexed row, int more) {
+        SelectorRule.assignment(tables, row.id(), row.volumes())
+                .ifPresent(assignment -> countFailure(assignment, more));
+    }
+
+    private void countFailure(Assignment assignment, int more) {
+        assignment
+                .selectors()
+                .forEach(id -> ScheduleCounts.add(tables, ScheduleCounts.failing(id), more));
+    }
+
+    private void count(SelectedVolume row, int more) {
+        for (Assignment assignment : row.assignments()) {
+            ScheduleCounts.add(tables, ScheduleCounts.inState(assignment.state()), more);
+            for (long selector : assignment.selectors()) {
+                ScheduleCounts.add(
+                        tables, ScheduleCounts.inState(selector, assignment.state()), more);
+            }
+            if (isFailing(assignment.schedule())) {
+                countFailure(assignment, more);
+            }
+        }
+    }
+
+    private boolean isFailing(long schedule) {
+        return tables.jobs()
+                .get(schedule)
+                .map(Indexed::of)
+                .or(() -> tables.schedules().get(schedule).map(Indexed::of))
+                .filter(Indexed::failing)
+                .isPresent();
+    }
+}

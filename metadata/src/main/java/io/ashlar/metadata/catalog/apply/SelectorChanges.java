@@ -1,0 +1,176 @@
+package io.ashlar.metadata.catalog.apply;
+
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.catalog.rules.JobRule;
+import io.ashlar.metadata.catalog.rules.SelectorQueue;
+import io.ashlar.metadata.catalog.rules.SelectorRule;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.Assignment;
+import io.ashlar.metadata.model.Counters;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.JobState;
+import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.ScheduleSettings;
+import io.ashlar.metadata.model.SelectedVolume;
+import io.ashlar.metadata.model.SelectorRow;
+import io.ashlar.metadata.table.Schema;
+import io.ashlar.metadata.table.Tables;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Applies the events of selectors. None of them deletes a backup, or a snapshot that is kept. */
+final class SelectorChanges {
+
+    private static final ApplyResult DONE = new ApplyResult.Applied(new Answer.Done());
+
+    private SelectorChanges() {}
+
+    static ApplyResult set(Tables tables, Event.SelectorSet e) {
+        Optional<SelectorRow> before = SelectorRule.find(tables, e.labels(), e.settings());
+        if (before.isEmpty()
+                && tables.table(Schema.SELECTORS).rows().size() >= SelectorRow.MAX_SELECTORS) {
+            return new ApplyResult.Stale("another selector was created meanwhile");
+        }
+        long id = before.map(SelectorRow::id).orElseGet(() -> allocateId(tables));
+        tables.table(Schema.SELECTORS).put(id, new SelectorRow(id, e.labels(), e.settings()));
+        SelectorQueue.restartScan(tables);
+        return DONE;
+    }
+
+    static ApplyResult removed(Tables tables, Event.SelectorRemoved e) {
+        if (tables.table(Schema.SELECTORS).get(e.id()).isEmpty()) {
+            return new ApplyResult.Stale("selector " + e.id() + " is gone");
+        }
+        tables.table(Schema.SELECTORS).remove(e.id());
+        SelectorQueue.restartScan(tables);
+        return DONE;
+    }
+
+    static ApplyResult applied(Tables tables, Event.SelectorsApplied e) {
+        if (e.revision() != SelectorQueue.revision(tables)) {
+            return new ApplyResult.Stale("the selectors were changed or applied meanwhile");
+        }
+        for (Event.SelectorsApplied.Change change : e.changes()) {
+            if (JobRule.isAlive(tables, change.volume())
+                    && SelectorQueue.version(tables, change.volume()) == change.version()) {
+                apply(tables, change, e.atMillis());
+            }
+        }
+        SelectorQueue.advance(tables, e.scanPosition());
+        return DONE;
+    }
+
+    private static void apply(Tables tables, Event.SelectorsApplied.Change change, long atMillis) {
+        VolumeId volume = change.volume();
+        List<Assignment> next = new ArrayList<>();
+        for (Event.SelectorsApplied.Planned planned : change.assignments()) {
+            Assignment row = planned.assignment();
+            long id =
+                    row.schedule() == 0 && planned.settings().isPresent()
+                            ? allocateId(tables)
+                            : row.schedule();
+            planned.settings()
+                    .ifPresent(settings -> putSchedule(tables, id, volume, settings, atMillis));
+            next.add(new Assignment(row.selectors(), row.state(), id));
+        }
+        for (Assignment old : SelectorRule.assignments(tables, volume)) {
+            if (next.stream().noneMatch(row -> row.schedule() == old.schedule())) {
+                removeSchedule(tables, old.schedule());
+            }
+        }
+        put(tables, volume, next);
+        SelectorQueue.remove(tables, volume);
+    }
+
+    private static void putSchedule(
+            Tables tables, long id, VolumeId volume, ScheduleSettings settings, long atMillis) {
+        Recurrence recurrence = settings.recurrence();
+        if (settings.backup().isPresent()) {
+            JobState state =
+                    tables.jobs()
+                            .get(id)
+                            .map(JobChanges::stateAfterChange)
+                            .orElse(JobState.created(atMillis));
+            tables.jobs()
+                    .put(
+                            id,
+                            new JobRow(
+                                    id,
+                                    List.of(volume),
+                                    recurrence,
+                                    settings.backup().get(),
+                                    state));
+            DrillChanges.schedule(tables, id, settings.drillEvery(), atMillis);
+        } else {
+            Optional<ScheduleRow> before = tables.schedules().get(id);
+            tables.schedules()
+                    .put(
+                            id,
+                            new ScheduleRow(
+                                    id,
+                                    List.of(volume),
+                                    recurrence.every(),
+                                    recurrence.atSeconds(),
+                                    settings.keep(),
+                                    before.map(ScheduleRow::lastMillis).orElse(0L),
+                                    before.map(ScheduleRow::failure).orElse("")));
+        }
+    }
+
+    private static void removeSchedule(Tables tables, long id) {
+        tables.jobs().get(id).ifPresent(job -> JobChanges.remove(tables, job));
+        tables.schedules().get(id).ifPresent(_ -> tables.schedules().remove(id));
+    }
+
+    /**
+     * Lets a schedule that a user has set take precedence. If it was derived, it becomes the
+     * volume's own.
+     *
+     * @param replaced the derived schedules that conflict with it, which are removed
+     */
+    static void override(
+            Tables tables, long schedule, List<VolumeId> volumes, List<Long> replaced) {
+        replaced.forEach(id -> removeSchedule(tables, id));
+        for (VolumeId volume : volumes) {
+            List<Assignment> before = SelectorRule.assignments(tables, volume);
+            List<Assignment> next =
+                    before.stream()
+                            .map(row ->
+                                    row.schedule() == schedule || replaced.contains(row.schedule())
+                                            ? new Assignment(
+                                                    row.selectors(), Assignment.State.OWN, 0)
+                                            : row)
+                            .toList();
+            if (!next.equals(before)) {
+                put(tables, volume, next);
+                SelectorQueue.add(tables, volume);
+            }
+        }
+    }
+
+    /** Forgets a deleted volume, after its schedules were removed. */
+    static void forget(Tables tables, VolumeId volume) {
+        put(tables, volume, List.of());
+        SelectorQueue.remove(tables, volume);
+    }
+
+    private static void put(Tables tables, VolumeId volume, List<Assignment> assignments) {
+        if (assignments.equals(SelectorRule.assignments(tables, volume))) {
+            return;
+        }
+        if (assignments.isEmpty()) {
+            tables.table(Schema.SELECTED).remove(volume);
+        } else {
+            tables.table(Schema.SELECTED).put(volume, new SelectedVolume(volume, assignments));
+        }
+    }
+
+    private static long allocateId(Tables tables) {
+        Counters next = tables.cluster().next();
+        tables.putCluster(tables.cluster().withNext(next.afterSnapshots(1)));
+        return next.nextVolume();
+    }
+}

@@ -1,0 +1,71 @@
+package io.ashlar.metadata.model;
+
+import io.ashlar.common.api.Internal;
+import io.ashlar.common.config.Period;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The settings of a snapshot schedule or a backup schedule, without its volumes.
+ *
+ * @param keep the number of snapshots to keep; 0 in a backup schedule
+ * @param backup empty in a snapshot schedule
+ * @param drillEvery the interval between the restore drills of a backup schedule
+ */
+@Internal
+public record ScheduleSettings(
+        Recurrence recurrence, int keep, Optional<BackupTask> backup, Optional<Period> drillEvery) {
+
+    /** Returns the settings of a snapshot schedule. */
+    public static ScheduleSettings ofSnapshots(Recurrence recurrence, int keep) {
+        return new ScheduleSettings(recurrence, keep, Optional.empty(), Optional.empty());
+    }
+
+    /** Returns the settings of a backup schedule. */
+    public static ScheduleSettings ofBackups(
+            Recurrence recurrence, BackupTask task, Optional<Period> drillEvery) {
+        return new ScheduleSettings(recurrence, 0, Optional.of(task), drillEvery);
+    }
+
+    /**
+     * Describes what a volume can have only one schedule of: backups to one store, or snapshots
+     * with one period. Cluster events store this text, so it must not change.
+     */
+    public String purpose() {
+        return backup.map(task -> "backups to " + task.store())
+                .orElseGet(() -> "snapshots every " + recurrence.every());
+    }
+
+    /**
+     * Combines settings of the same purpose, so that the result runs as often and keeps as much as
+     * each. The time of day and the key are those of the shorter period, or else these.
+     */
+    public ScheduleSettings merge(ScheduleSettings other) {
+        ScheduleSettings first = other.recurrence.millis() < recurrence.millis() ? other : this;
+        return new ScheduleSettings(
+                first.recurrence,
+                Math.max(keep, other.keep),
+                first.backup.map(task ->
+                        new BackupTask(
+                                task.store(),
+                                task.keyFile(),
+                                merge(
+                                        backup.orElseThrow().keep(),
+                                        other.backup.orElseThrow().keep()))),
+                Stream.concat(drillEvery.stream(), other.drillEvery.stream())
+                        .min(Comparator.comparingLong(Period::seconds)));
+    }
+
+    private static BackupTask.Keep merge(BackupTask.Keep a, BackupTask.Keep b) {
+        if (a.equals(BackupTask.Keep.ALL) || b.equals(BackupTask.Keep.ALL)) {
+            return BackupTask.Keep.ALL;
+        }
+        return new BackupTask.Keep(
+                Math.max(a.last(), b.last()),
+                Math.max(a.hourly(), b.hourly()),
+                Math.max(a.daily(), b.daily()),
+                Math.max(a.weekly(), b.weekly()),
+                Math.max(a.monthly(), b.monthly()));
+    }
+}
