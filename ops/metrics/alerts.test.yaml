@@ -361,6 +361,8 @@ tests:
   input_series:
   - {series: 'ashlar_cluster_problems{kind="rewrite-interrupted"}', values: '1x20 0x5'}
   - {series: 'ashlar_cluster_problems{kind="schedule"}', values: '1x20 0x5'}
+  - {series: 'ashlar_cluster_problems{kind="selector-failing"}', values: '1x20 0x5'}
+  - {series: 'ashlar_cluster_problems{kind="selector-blocked"}', values: '1x20 0x5'}
   - {series: 'ashlar_cluster_problems{kind="waits-for-space"}', values: '1x20 0x5'}
   - {series: 'ashlar_cluster_problems{kind="copy-stalled"}', values: '1x20 0x5'}
   - {series: 'ashlar_cluster_problems{kind="key-missing"}', values: '1x20 0x5'}
@@ -373,6 +375,8 @@ tests:
     exp_samples:
     - {labels: '{alertname="AshlarRewriteInterrupted"}', value: 1}
     - {labels: '{alertname="AshlarSnapshotScheduleFailing"}', value: 1}
+    - {labels: '{alertname="AshlarSelectorFailing"}', value: 1}
+    - {labels: '{alertname="AshlarSelectorBlocked"}', value: 1}
     - {labels: '{alertname="AshlarCopyBlocked"}', value: 1}
     - {labels: '{alertname="AshlarCopyStalled"}', value: 1}
     - {labels: '{alertname="AshlarKeyMissing"}', value: 1}

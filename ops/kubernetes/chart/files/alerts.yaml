@@ -144,6 +144,20 @@ groups:
     annotations:
       summary: "the last scheduled snapshot of {{ $value }} volumes was not taken"
       command: ashlar status
+  - alert: AshlarSelectorFailing
+    expr: max(ashlar_cluster_problems{kind="selector-failing"}) > 0
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: "the schedules of {{ $value }} selectors fail for several volumes"
+      command: ashlar status
+  - alert: AshlarSelectorBlocked
+    expr: max(ashlar_cluster_problems{kind="selector-blocked"}) > 0
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "volumes match a selector, and cannot get its schedule"
+      command: ashlar status
 
   # ---- disks ----
   - alert: AshlarDeviceFull

@@ -76,6 +76,13 @@ public interface MetadataRequests {
         return names;
     }
 
+    /** Like {@link #names(Collection)}, but asks only for the names that are not known. */
+    default Map<VolumeId, String> names(Collection<VolumeId> volumes, Map<VolumeId, String> known) {
+        Map<VolumeId, String> names = new HashMap<>(known);
+        names.putAll(names(volumes.stream().filter(id -> !known.containsKey(id)).toList()));
+        return names;
+    }
+
     /**
      * Whether the group may run an earlier version, which ignores the settings of a volume that it
      * does not know. If not, an answer with other settings is that of a repeated request, and the

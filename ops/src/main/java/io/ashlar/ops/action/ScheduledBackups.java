@@ -17,8 +17,11 @@ import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.ScheduledBackupsReport;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 
 /** Sets, lists, removes and runs backup schedules. */
 public final class ScheduledBackups {
@@ -53,9 +56,19 @@ public final class ScheduledBackups {
         return report(accept(answer).jobs().subList(0, 1));
     }
 
-    public ScheduledBackupsReport list() {
+    /** Lists the schedules that include one of these volumes. */
+    public ScheduledBackupsReport list(Map<VolumeId, String> volumes) {
         Answer.Jobs all = jobs(List.of());
-        return ScheduledBackupsReport.of(Answers.volumePages(metadata).all(false).names(), all);
+        List<JobRow> jobs =
+                all.jobs().stream()
+                        .filter(job -> job.volumes().stream().anyMatch(volumes::containsKey))
+                        .toList();
+        return ScheduledBackupsReport.of(
+                MetadataRequests.over(metadata)
+                        .names(
+                                jobs.stream().flatMap(job -> job.volumes().stream()).toList(),
+                                volumes),
+                new Answer.Jobs(jobs, all.runners(), List.of(), all.nowMillis()));
     }
 
     public DoneReport remove(List<String> volumes, Optional<String> store) {
@@ -164,7 +177,7 @@ public final class ScheduledBackups {
 
     /** Reports the current state of a few schedules. */
     private ScheduledBackupsReport report(List<JobRow> shown) {
-        List<Long> ids = shown.stream().map(JobRow::id).toList();
+        Set<Long> ids = shown.stream().map(JobRow::id).collect(Collectors.toSet());
         Answer.Jobs all = jobs(List.of());
         List<JobRow> jobs = all.jobs().stream().filter(job -> ids.contains(job.id())).toList();
         return ScheduledBackupsReport.of(

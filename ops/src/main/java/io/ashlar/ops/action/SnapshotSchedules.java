@@ -48,10 +48,6 @@ public final class SnapshotSchedules {
         return SchedulesReport.of(cluster.names(rows.getFirst().volumes()), rows, Instant.now());
     }
 
-    public SchedulesReport list() {
-        return SchedulesReport.of(names(), all(), Instant.now());
-    }
-
     private List<ScheduleRow> all() {
         return cluster.ask(new Query.ListSchedules(), Answer.Schedules.class).schedules();
     }

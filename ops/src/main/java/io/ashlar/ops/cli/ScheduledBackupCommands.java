@@ -3,19 +3,21 @@ package io.ashlar.ops.cli;
 import io.ashlar.common.config.Period;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.ScheduleSettings;
+import io.ashlar.ops.action.ScheduleSelectors;
 import io.ashlar.ops.action.ScheduledBackups;
 import io.ashlar.ops.action.StoreLocation;
 import io.ashlar.ops.cli.session.Session;
 import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /**
  * The subcommands of {@code ashlar backup} that manage scheduled backups: {@code schedule}, {@code
@@ -42,13 +44,13 @@ final class ScheduledBackupCommands {
             description = {
                 "Schedules periodic backups, which the cluster's runners make. The "
                         + "first starts now.",
-                "Volumes that are named together are captured at one instant. The store and the key file are paths on the runners. Without a --keep option nothing is pruned. Repeating the command for the same volumes and store replaces all settings."
+                "Volumes that are named together are captured at one instant. The store and the key file are paths on the runners. Without a --keep option nothing is pruned. Repeating the command for the same volumes and store replaces all settings.",
+                "With --label, each volume that has the labels, now or later, gets such a schedule for itself."
             })
     static final class Schedule implements Runnable {
         private final Session session;
 
-        @Parameters(arity = "1..*", split = ",", paramLabel = "VOLUME")
-        private List<String> volumes = new ArrayList<>();
+        @Mixin private ScheduleTarget target = new ScheduleTarget();
 
         @Option(
                 names = "--every",
@@ -98,15 +100,36 @@ final class ScheduledBackupCommands {
                             StoreLocation.of(store.location()),
                             store.key().map(StoreLocation::absolute).orElse(""),
                             keep);
-            session.print(use(session, all -> all.set(volumes, recurrence, task, drillEvery)));
+            Optional<Map<String, String>> labels = target.labels();
+            if (labels.isEmpty()) {
+                session.print(
+                        use(
+                                session,
+                                all -> all.set(target.volumes(), recurrence, task, drillEvery)));
+                return;
+            }
+            session.print(
+                    session.withClient(metadata ->
+                            ScheduleSelectors.ofBackups(metadata)
+                                    .setAndApply(
+                                            labels.get(),
+                                            ScheduleSettings.ofBackups(
+                                                    recurrence, task, drillEvery))));
         }
     }
 
     @Command(
             name = "schedules",
-            description = "Lists backup schedules, their last results, and the runners.")
+            description =
+                    "Lists backup schedules, their last results, the runners and the selectors.")
     static final class Schedules implements Runnable {
         private final Session session;
+
+        @Option(
+                names = "--label",
+                paramLabel = "KEY=VALUE",
+                description = ScheduleTarget.LIST_FILTER)
+        private List<String> labels = new ArrayList<>();
 
         Schedules(Session session) {
             this.session = session;
@@ -114,14 +137,16 @@ final class ScheduledBackupCommands {
 
         @Override
         public void run() {
-            session.print(use(session, ScheduledBackups::list));
+            session.print(
+                    session.withClient(metadata ->
+                            ScheduleSelectors.ofBackups(metadata)
+                                    .report(LabelArguments.pairs(labels))));
         }
     }
 
     /** The arguments and options that select existing schedules. */
     static final class Selection {
-        @Parameters(arity = "1..*", split = ",", paramLabel = "VOLUME")
-        private List<String> volumes = new ArrayList<>();
+        @Mixin private ScheduleTarget target = new ScheduleTarget();
 
         @Option(
                 names = "--store",
@@ -137,7 +162,7 @@ final class ScheduledBackupCommands {
     @Command(
             name = "unschedule",
             description =
-                    "Removes the backup schedules of exactly these volumes, and cancels their runs. The backups stay.")
+                    "Removes the backup schedules of exactly these volumes or labels, and cancels their runs. The backups stay.")
     static final class Unschedule implements Runnable {
         private final Session session;
         @Mixin private Selection which = new Selection();
@@ -148,7 +173,25 @@ final class ScheduledBackupCommands {
 
         @Override
         public void run() {
-            session.print(use(session, all -> all.remove(which.volumes, which.location())));
+            Optional<Map<String, String>> labels = which.target.labels();
+            if (labels.isEmpty()) {
+                session.print(
+                        use(session, all -> all.remove(which.target.volumes(), which.location())));
+                return;
+            }
+            session.print(
+                    session.withClient(metadata ->
+                            ScheduleSelectors.ofBackups(metadata)
+                                    .remove(
+                                            labels.get(),
+                                            settings ->
+                                                    which.location().stream()
+                                                            .allMatch(
+                                                                    settings.backup()
+                                                                                    .orElseThrow()
+                                                                                    .store()
+                                                                            ::equals),
+                                            false)));
         }
     }
 
@@ -169,7 +212,21 @@ final class ScheduledBackupCommands {
 
         @Override
         public void run() {
-            session.print(use(session, all -> all.run(which.volumes, which.location(), !noWait)));
+            session.print(
+                    which.target
+                            .labels()
+                            .map(labels ->
+                                    session.withClient(metadata ->
+                                            ScheduleSelectors.ofBackups(metadata)
+                                                    .run(labels, which.location(), !noWait)))
+                            .orElseGet(() ->
+                                    use(
+                                            session,
+                                            all ->
+                                                    all.run(
+                                                            which.target.volumes(),
+                                                            which.location(),
+                                                            !noWait))));
         }
     }
 }

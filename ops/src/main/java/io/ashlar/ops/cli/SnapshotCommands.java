@@ -11,12 +11,15 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query.ShowVolume;
 import io.ashlar.metadata.api.SnapshotPages;
+import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.Answers;
 import io.ashlar.ops.action.DeletedSnapshots;
 import io.ashlar.ops.action.RewriteRequest;
+import io.ashlar.ops.action.ScheduleSelectors;
 import io.ashlar.ops.action.SnapshotCreation;
 import io.ashlar.ops.action.SnapshotDeletion;
 import io.ashlar.ops.action.SnapshotDiff;
@@ -42,6 +45,7 @@ import java.time.LocalTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -136,10 +140,11 @@ final class SnapshotCommands {
                 "Schedules periodic snapshots. The first is taken now.",
                 "Volumes that are named together are captured at one instant. "
                         + "Repeating the command for the same volumes and period changes that"
-                        + " schedule."
+                        + " schedule.",
+                "With --label, each volume that has the labels, now or later, gets such a schedule for itself."
             })
     void schedule(
-            @Parameters(arity = "1..*", split = ",", paramLabel = "VOLUME") List<String> volumes,
+            @Mixin ScheduleTarget target,
             @Option(
                             names = "--every",
                             required = true,
@@ -162,23 +167,45 @@ final class SnapshotCommands {
                                     "The time of day, in UTC, from which periods are counted"
                                             + " (default: ${DEFAULT-VALUE}).")
                     LocalTime at) {
-        session.print(new SnapshotSchedules(session).set(volumes, every, keep, at));
+        Optional<Map<String, String>> labels = target.labels();
+        if (labels.isEmpty()) {
+            session.print(new SnapshotSchedules(session).set(target.volumes(), every, keep, at));
+            return;
+        }
+        session.print(
+                session.withClient(metadata ->
+                        ScheduleSelectors.ofSnapshots(metadata)
+                                .setAndApply(
+                                        labels.get(),
+                                        ScheduleSettings.ofSnapshots(
+                                                new Recurrence(every, at.toSecondOfDay()), keep))));
     }
 
     @Command(
             name = "schedules",
-            description = "Lists snapshot schedules, with the reason for any failure.")
-    void schedules() {
-        session.print(new SnapshotSchedules(session).list());
+            description =
+                    "Lists snapshot schedules, with the reason for any failure, and the selectors.")
+    void schedules(
+            @Option(
+                            names = "--label",
+                            paramLabel = "KEY=VALUE",
+                            description = ScheduleTarget.LIST_FILTER)
+                    @Nullable List<String> labels) {
+        session.print(
+                session.withClient(metadata ->
+                        ScheduleSelectors.ofSnapshots(metadata)
+                                .report(
+                                        LabelArguments.pairs(
+                                                labels == null ? List.of() : labels))));
     }
 
     @Command(
             name = "unschedule",
             description =
-                    "Removes the snapshot schedules of exactly these volumes. Their "
+                    "Removes the snapshot schedules of exactly these volumes or labels. Their "
                             + "snapshots are kept.")
     void unschedule(
-            @Parameters(arity = "1..*", split = ",", paramLabel = "VOLUME") List<String> volumes,
+            @Mixin ScheduleTarget target,
             @Option(
                             names = "--every",
                             paramLabel = "PERIOD",
@@ -189,7 +216,7 @@ final class SnapshotCommands {
                             description = "Also deletes the snapshots that the schedules took.")
                     boolean snapshots,
             @Option(names = "--yes", description = "Does not ask for confirmation.") boolean yes) {
-        String all = String.join(",", volumes);
+        String all = target.text();
         if (snapshots
                 && !yes
                 && !confirmation.confirm(
@@ -197,7 +224,22 @@ final class SnapshotCommands {
             throw new StorageException(
                     ErrorCode.INVALID, "the schedules were not removed: the answer was not yes");
         }
-        new SnapshotSchedules(session).remove(volumes, every, snapshots);
+        Optional<Map<String, String>> labels = target.labels();
+        if (labels.isPresent()) {
+            session.print(
+                    session.withClient(metadata ->
+                            ScheduleSelectors.ofSnapshots(metadata)
+                                    .remove(
+                                            labels.get(),
+                                            settings ->
+                                                    every.stream()
+                                                            .allMatch(
+                                                                    settings.recurrence().every()
+                                                                            ::equals),
+                                            snapshots)));
+            return;
+        }
+        new SnapshotSchedules(session).remove(target.volumes(), every, snapshots);
         session.print(new DoneReport("unscheduled", all));
     }
 

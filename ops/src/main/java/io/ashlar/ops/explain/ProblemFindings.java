@@ -104,7 +104,7 @@ final class ProblemFindings {
                                     problem.message(),
                                     "Reads of that block fail.",
                                     ""));
-            case Problem.COPY_STALLED -> Optional.of(finding(problem));
+            case Problem.COPY_STALLED, Problem.SELECTOR_BLOCKED -> Optional.of(finding(problem));
             default -> Optional.empty();
         };
     }

@@ -1,12 +1,18 @@
 package io.ashlar.ops.explain;
 
 import io.ashlar.common.api.Internal;
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.action.Answers;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** Diagnoses a volume, and reports each cause once. */
 public final class VolumeDiagnosis {
@@ -20,7 +26,8 @@ public final class VolumeDiagnosis {
 
     /** Explains a volume's problems and the failures that it would survive. */
     @Internal
-    public static Explanation ask(MetadataClient metadata, VolumeView view, ClusterTables cluster) {
+    public static Explanation ask(MetadataClient metadata, VolumeView view, ClusterTables tables) {
+        ClusterTables cluster = withScheduleProblems(metadata, VolumeReference.of(view), tables);
         return Conditions.of(metadata, view.volume().id())
                 .map(condition -> explain(view, condition, cluster, ""))
                 .orElseGet(() ->
@@ -29,6 +36,23 @@ public final class VolumeDiagnosis {
                                 MirrorEstimate.of(view, cluster),
                                 cluster,
                                 " This counts only mirrors, because the metadata leader runs an earlier version."));
+    }
+
+    /** The cluster's problems do not name all volumes of a selector. */
+    private static ClusterTables withScheduleProblems(
+            MetadataClient metadata, String volume, ClusterTables cluster) {
+        if (cluster.problems().stream()
+                .map(Problem::kind)
+                .noneMatch(Set.of(Problem.SELECTOR_FAILING, Problem.SELECTOR_BLOCKED)::contains)) {
+            return cluster;
+        }
+        List<Problem> own =
+                Answers.expect(
+                                metadata.ask(new Query.ListScheduleProblems(volume)),
+                                Answer.ScheduleProblems.class)
+                        .problems();
+        return cluster.with(
+                Stream.concat(cluster.problems().stream(), own.stream()).distinct().toList());
     }
 
     private static Explanation explain(

@@ -98,21 +98,6 @@ public record ScheduledBackupsReport(
                     : "idle";
         }
 
-        private String keepText() {
-            Map<String, Integer> rules = new LinkedHashMap<>();
-            rules.put("last", keep.last());
-            rules.put("hourly", keep.hourly());
-            rules.put("daily", keep.daily());
-            rules.put("weekly", keep.weekly());
-            rules.put("monthly", keep.monthly());
-            rules.values().removeIf(count -> count == 0);
-            return rules.isEmpty()
-                    ? "all"
-                    : rules.entrySet().stream()
-                            .map(rule -> rule.getValue() + " " + rule.getKey())
-                            .collect(Collectors.joining(", "));
-        }
-
         private String stateText() {
             return state
                     + runner.map(name -> " on " + name).orElse("")
@@ -152,7 +137,7 @@ public record ScheduledBackupsReport(
                     String.join(",", s.volumes),
                     s.store,
                     s.period,
-                    s.keepText(),
+                    keepText(s.keep),
                     s.ageSeconds.map(age -> SnapshotsReport.age(age) + " ago").orElse("never"),
                     s.next,
                     s.stateText());
@@ -162,5 +147,20 @@ public record ScheduledBackupsReport(
                         .map(runner -> runner.name + (runner.busy ? " (busy)" : ""))
                         .collect(Collectors.joining(", "));
         return table + "\nrunners: " + (alive.isEmpty() ? "none" : alive) + Warning.text(problems);
+    }
+
+    static String keepText(BackupTask.Keep keep) {
+        Map<String, Integer> rules = new LinkedHashMap<>();
+        rules.put("last", keep.last());
+        rules.put("hourly", keep.hourly());
+        rules.put("daily", keep.daily());
+        rules.put("weekly", keep.weekly());
+        rules.put("monthly", keep.monthly());
+        rules.values().removeIf(count -> count == 0);
+        return rules.isEmpty()
+                ? "all"
+                : rules.entrySet().stream()
+                        .map(rule -> rule.getValue() + " " + rule.getKey())
+                        .collect(Collectors.joining(", "));
     }
 }

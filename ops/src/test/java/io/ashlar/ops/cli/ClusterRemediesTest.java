@@ -132,6 +132,50 @@ class ClusterRemediesTest extends Remedies {
         ashlar(delete);
     }
 
+    @Test
+    @Covers(problems = Problem.SELECTOR_FAILING)
+    void theVolumesOfASelectorShareOneFindingAndEachHasItsOwn() {
+        for (String name : List.of("a", "b", "c")) {
+            create(name, 3);
+            ashlar("volume label " + name + " tier=gold");
+        }
+        ashlar("backup schedule --label tier=gold --every 1h --store /backups");
+        site.accept(new Command.RegisterRunner(1, "r1"));
+        site.catalog.tables().jobs().rows().forEach(job -> runJob(job.id(), "the store is full"));
+
+        finding("explain c", "the scheduled backup of volume 'c'");
+        finding("explain", "3 volumes")
+                .run("backup schedules")
+                .perform(
+                        "Remove the cause",
+                        _ ->
+                                site.catalog
+                                        .tables()
+                                        .jobs()
+                                        .rows()
+                                        .forEach(job -> runJob(job.id(), "")))
+                .assertGone();
+        assertHealthy();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"explain", "explain db"})
+    @Covers(problems = Problem.SELECTOR_BLOCKED)
+    void aBlockedVolumeGetsItsScheduleOnceFewerSnapshotsAreKept(String line) {
+        create("db", 3);
+        ashlar("volume label db tier=gold");
+        ashlar("snapshot schedule db --every 1d --keep 200");
+        assertTrue(
+                ashlar("snapshot schedule --label tier=gold --every 1h --keep 100")
+                        .contains("warning: selector tier=gold cannot schedule"));
+
+        finding(line, "cannot schedule snapshots every 1h")
+                .perform(
+                        "lower a --keep",
+                        _ -> ashlar("snapshot schedule --label tier=gold --every 1h --keep 24"))
+                .assertGone();
+    }
+
     private void runJob(long job, String failure) {
         site.pass(Duration.ofSeconds(1));
         long epoch = site.catalog.tables().jobs().get(job).orElseThrow().state().epoch();
