@@ -65,7 +65,7 @@ def nvme_auth(stage: Stage) -> None:
 
 @scenario(*SHARED_CLUSTER, secrets_option, slow=True)
 def nvme_secret_added(stage: Stage) -> None:
-    """the manual's steps add, replace and remove a secret while the guest writes to ext4"""
+    """the manual's steps add, require, replace and remove a secret while ext4 is written"""
     if stage.kernel == "6.1":
         raise Failed("Debian's cloud kernel 6.1 is built without NVMe authentication")
     with boot(stage) as host:
@@ -97,6 +97,14 @@ def nvme_secret_added(stage: Stage) -> None:
         reset_all(3)
         stage.say("a secret was added, and all paths authenticate")
 
+        host.publish(volume.name, "--require-auth", "on")
+        host.do("dd if=/dev/zero of=/disk/other bs=4096 count=1 conv=fsync")
+        host.do("! dmesg | grep -E 'error recovery|Reconnecting'")
+        install(stage)
+        host.refused(f"nvme connect {volume.addresses[0].options} --nqn {volume.subsystem}"
+                     " --duplicate-connect", "could not add new controller")
+        stage.say("requiring it ends no path; a server without the secret then admits no one")
+
         install(stage, first, second)
         for path in paths():
             host.do(f"echo {second} >/sys/class/nvme/{path.controller}/dhchap_secret")
@@ -104,6 +112,7 @@ def nvme_secret_added(stage: Stage) -> None:
         reset_all(3)
         stage.say("the secret was replaced")
 
+        host.publish(volume.name, "--require-auth", "off")
         install(stage)
         reset_all(0)
         host.do("stop_writer && umount /disk && no_errors")

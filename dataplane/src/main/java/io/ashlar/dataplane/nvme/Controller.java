@@ -87,6 +87,11 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
         adminQueue.start();
     }
 
+    @Override
+    public boolean authenticates() {
+        return admin.authentication().isRequired();
+    }
+
     boolean isStarted() {
         return started;
     }

@@ -34,6 +34,9 @@ final class PathAttachment {
 
         IoQueues ioQueues();
 
+        /** Returns whether the host has to authenticate on each queue of this controller. */
+        boolean authenticates();
+
         /** Closes the queues whose connections the host has closed. */
         void checkHost();
 
@@ -141,6 +144,11 @@ final class PathAttachment {
         if (closed || !volume.loop().equals(loop)) {
             volume.loop().execute(volume::detach);
             listener.end("volume '" + name + "' has moved to another event loop");
+            return;
+        }
+        if (namespace.requiresAuthentication() && !listener.authenticates()) {
+            volume.detach();
+            listener.end("the publication of '" + name + "' now requires authentication");
             return;
         }
         current = Optional.of(new Attempt(volume));

@@ -145,6 +145,7 @@ final class QueueSetup implements HostConnection.Phase {
                                                 command,
                                                 connect,
                                                 DiscoveryController.ID,
+                                                /* required= */ false,
                                                 () -> controller.start(ports)),
                                 (_, why) -> busy(command, why)));
     }
@@ -185,7 +186,12 @@ final class QueueSetup implements HostConnection.Phase {
                     }
                     Controller controller = created.get();
                     onClose = controller::close;
-                    accept(command, connect, controller.id(), controller::start);
+                    accept(
+                            command,
+                            connect,
+                            controller.id(),
+                            namespace.requiresAuthentication(),
+                            controller::start);
                 },
                 volume::detach);
     }
@@ -231,7 +237,12 @@ final class QueueSetup implements HostConnection.Phase {
                                 Connect.Field.QUEUE_ID.invalid(),
                                 "its I/O queue was not granted");
                     } else {
-                        accept(command, connect, controller.id(), start);
+                        accept(
+                                command,
+                                connect,
+                                controller.id(),
+                                controller.authenticates(),
+                                start);
                     }
                 },
                 () -> {});
@@ -265,11 +276,19 @@ final class QueueSetup implements HostConnection.Phase {
         }
     }
 
-    private void accept(Command command, Connect connect, int controllerId, Runnable next) {
+    /**
+     * Completes Connect. With {@code required}, the queue is refused unless it can authenticate.
+     */
+    private void accept(
+            Command command, Connect connect, int controllerId, boolean required, Runnable next) {
         if (finished) {
             return;
         }
-        if (!connect.isDiscovery() && context.secrets().lacks(connect.hostNqn())) {
+        AuthenticationCommands authentication =
+                new AuthenticationCommands(
+                        context.secrets().begin(connect.hostNqn(), connect.subsystemNqn()));
+        boolean lacking = !connect.isDiscovery() && context.secrets().lacks(connect.hostNqn());
+        if (lacking || (required && !authentication.isRequired())) {
             // After a failed authentication, the host would give up the path for good.
             LOG.warn(
                     "NVMe host {} must authenticate, but this server has no secret for it: add its line to --nvme-secrets",
@@ -277,9 +296,6 @@ final class QueueSetup implements HostConnection.Phase {
             busy(command, "this server cannot authenticate the host");
             return;
         }
-        AuthenticationCommands authentication =
-                new AuthenticationCommands(
-                        context.secrets().begin(connect.hostNqn(), connect.subsystemNqn()));
         hostNqn = connect.hostNqn();
         connection.authenticateWith(authentication);
         connection.queue().connected(connect);

@@ -53,8 +53,11 @@ public interface SubsystemDirectory {
      *
      * @param blockBytes the logical block size, 512 or 4096
      * @param slot this server's slot, 0 to 510, which selects its range of controller ids
+     * @param requiresAuthentication whether the publication does. If it starts to, the attachment
+     *     is lost
      */
-    record Namespace(AttachedVolume volume, int blockBytes, int slot) {}
+    record Namespace(
+            AttachedVolume volume, int blockBytes, int slot, boolean requiresAuthentication) {}
 
     /** Lists the ports of every subsystem that is published to a host, best port first. */
     void discover(String hostNqn, Reply<List<Port>> reply);

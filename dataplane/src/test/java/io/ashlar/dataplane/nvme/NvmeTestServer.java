@@ -58,6 +58,7 @@ public final class NvmeTestServer implements SubsystemDirectory, AutoCloseable {
     /** The process that discovery lists; empty for a server that is down. */
     volatile OptionalLong process = OptionalLong.of(1);
 
+    private volatile boolean requiresAuthentication;
     private final EventLoopGroup loops = Transport.best().loops(2);
     private final List<Volume> volumes = new CopyOnWriteArrayList<>();
     private final NvmeServer server;
@@ -101,6 +102,12 @@ public final class NvmeTestServer implements SubsystemDirectory, AutoCloseable {
         return volume;
     }
 
+    /** Makes all publications require authentication, which ends their attachments. */
+    public void requireAuthentication() {
+        requiresAuthentication = true;
+        volumes.forEach(volume -> volume.attached().forEach(MemoryVolume::lose));
+    }
+
     long counter(String name) {
         return metrics.registry().counter(name).getCount();
     }
@@ -134,7 +141,7 @@ public final class NvmeTestServer implements SubsystemDirectory, AutoCloseable {
                             volume.steering(),
                             volume.loop());
             volume.attached().add(attached);
-            reply.done(new Namespace(attached, 512, SLOT));
+            reply.done(new Namespace(attached, 512, SLOT, requiresAuthentication));
         }
     }
 

@@ -275,6 +275,34 @@ class SubsystemCatalogTest {
         detach(first);
     }
 
+    @Test
+    void requiringAuthenticationEndsTheAttachmentsOfAVolumeAndOfASnapshot() {
+        SubsystemNqn volume = create("guarded", 512);
+        Command plan =
+                new Command.PlanSnapshots(
+                        UUID.randomUUID(), List.of(new Command.WantedSnapshot("guarded", "s")), 0);
+        SnapshotId id = ((Answer.Snapshots) accepted(plan)).snapshots().getFirst().id();
+        Await.until("it is taken", 60, () -> isTaken(volume.volume()));
+        for (String name : List.of("guarded", "guarded@s")) {
+            SubsystemNqn subsystem =
+                    new SubsystemNqn(
+                            volume.cluster(),
+                            volume.volume(),
+                            Optional.of(id).filter(_ -> name.contains("@")));
+            publish(name, HOST, false);
+            Namespace before = attach(subsystem, HOST);
+            assertFalse(before.requiresAuthentication());
+            CompletableFuture<Boolean> lost = lost(before.volume());
+
+            accepted(new Command.PublishToHost(name, HOST, false, true, true));
+
+            assertTrue(lost.orTimeout(60, TimeUnit.SECONDS).join());
+            Namespace after = attach(subsystem, HOST);
+            assertTrue(after.requiresAuthentication());
+            detach(after.volume());
+        }
+    }
+
     private boolean isTaken(VolumeId volume) {
         return cluster.client().ask(new Query.ReadVolume(volume)) instanceof Answer.Volume shown
                 && shown.view().snapshots().stream().allMatch(SnapshotRow::taken);

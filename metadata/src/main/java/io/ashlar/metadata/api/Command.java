@@ -145,6 +145,19 @@ public sealed interface Command {
             implements Command {}
 
     /**
+     * Like {@link PublishVolume} for an NVMe host, and sets whether the host must authenticate. An
+     * existing publication is changed, and keeps its subsystem NQN.
+     */
+    @Internal
+    record PublishToHost(
+            String volume,
+            String host,
+            boolean readOnly,
+            boolean shared,
+            boolean requireAuthentication)
+            implements Command {}
+
+    /**
      * Revokes a node's access to a volume, or that of all nodes if {@code node} is empty.
      *
      * @param volume a volume's name, or {@code VOLUME@SNAPSHOT}

@@ -40,7 +40,9 @@ final class NvmeCodec {
         Requests.Subsystems.Builder p = Requests.Subsystems.newBuilder();
         for (PublishedSubsystem one : answer.subsystems()) {
             p.addSubsystems(
-                    encode(one.nqn().base(), one.ports()).setPublication(one.nqn().number()));
+                    encode(one.nqn().base(), one.ports())
+                            .setPublication(one.nqn().number())
+                            .setRequiresAuthentication(one.requiresAuthentication()));
         }
         return p.build();
     }
@@ -62,7 +64,9 @@ final class NvmeCodec {
     private static PublishedSubsystem publishedSubsystem(Requests.Subsystems.Subsystem p) {
         Answer.Subsystem plain = subsystem(p);
         return new PublishedSubsystem(
-                new PublicationNqn(plain.nqn(), p.getPublication()), plain.ports());
+                new PublicationNqn(plain.nqn(), p.getPublication()),
+                plain.ports(),
+                p.getRequiresAuthentication());
     }
 
     static Answer decode(Requests.Subsystems p) {

@@ -41,6 +41,7 @@ import io.ashlar.metadata.model.OverrideRecord;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.metadata.model.RequestResult;
+import io.ashlar.metadata.model.RequiredAuthentication;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.ScheduleRow;
@@ -243,6 +244,9 @@ public sealed interface Event {
 
         @Override
         public int level() {
+            if (RequiredAuthentication.isRecordedIn(next)) {
+                return Feature.REQUIRED_AUTHENTICATION.peerLevel();
+            }
             if (next.rows().stream().anyMatch(NumberedSubsystems::isNumbered)) {
                 return Feature.NUMBERED_SUBSYSTEMS.peerLevel();
             }
@@ -263,7 +267,9 @@ public sealed interface Event {
 
         @Override
         public int level() {
-            return Feature.NVME.peerLevel();
+            return RequiredAuthentication.isRecordedIn(next)
+                    ? Feature.REQUIRED_AUTHENTICATION.peerLevel()
+                    : Feature.NVME.peerLevel();
         }
     }
 

@@ -63,6 +63,8 @@ public enum Feature {
     STORAGE_QUOTAS(10, 0),
     /** Records of certificates that expire soon. */
     CERTIFICATES(10, 0),
+    /** Publications that require their NVMe host to authenticate. */
+    REQUIRED_AUTHENTICATION(11, 7),
     /** Restore drills of backup schedules. */
     RESTORE_DRILLS(11, 0),
     /** Selectors, which give schedules to the volumes with certain labels. */

@@ -10,14 +10,11 @@ import io.ashlar.metadata.model.Publications.Publication;
  * Decides and records which publications have their number in the subsystem's NQN ({@link
  * PublicationNqn}).
  *
- * <p>The record is a suffix of the stored node name, which no host can have in its NQN. A server of
- * an earlier release would ignore a separate field, and admit the host under the NQN of an ended
- * publication. With the suffix, it finds no publication for the host.
+ * <p>The record is a suffix of the stored node name ({@link StoredNode}). A server of an earlier
+ * release would otherwise admit the host under the NQN of an ended publication.
  */
 @Internal
 public final class NumberedSubsystems {
-
-    private static final String SUFFIX = " (numbered subsystem)";
 
     private NumberedSubsystems() {}
 
@@ -35,26 +32,21 @@ public final class NumberedSubsystems {
 
     /** Returns a copy with a new writable publication that has a numbered subsystem. */
     public static Publications with(Publications before, String host, boolean shared) {
-        return before.with(host + SUFFIX, false, shared);
+        long number = before.changes() + 1;
+        return before.with(new StoredNode(host, number, false).text(number), false, shared);
     }
 
     public static boolean isNumbered(Publication row) {
-        return !row.storedNode().equals(row.node());
+        return StoredNode.of(row).subsystem() != 0;
     }
 
     /** Returns the NQN under which a publication's host uses a volume or snapshot. */
     public static PublicationNqn nqn(SubsystemNqn base, Publication row) {
-        return new PublicationNqn(base, isNumbered(row) ? row.number() : 0);
+        return new PublicationNqn(base, StoredNode.of(row).subsystem());
     }
 
     /** Returns the node name to store, and to construct an equal publication with. */
     public static String storedNode(Publication row) {
         return row.storedNode();
-    }
-
-    static String withoutSuffix(String storedNode) {
-        return Publications.isHost(storedNode) && storedNode.endsWith(SUFFIX)
-                ? storedNode.substring(0, storedNode.length() - SUFFIX.length())
-                : storedNode;
     }
 }

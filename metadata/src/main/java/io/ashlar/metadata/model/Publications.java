@@ -31,7 +31,7 @@ public record Publications(long changes, List<Publication> rows) {
         /** Returns the node's name. The stored name can have a suffix, which this omits. */
         @Override
         public String node() {
-            return NumberedSubsystems.withoutSuffix(node);
+            return StoredNode.of(this).node();
         }
 
         String storedNode() {

@@ -8,9 +8,16 @@ import java.util.List;
  * A volume or snapshot that is published to an NVMe host.
  *
  * @param ports up to three servers through which the host should connect, best first
+ * @param requiresAuthentication whether the publication does
  */
 @Internal
-public record PublishedSubsystem(PublicationNqn nqn, List<NvmePort> ports) {
+public record PublishedSubsystem(
+        PublicationNqn nqn, List<NvmePort> ports, boolean requiresAuthentication) {
+
+    /** Describes a publication that does not require authentication. */
+    public PublishedSubsystem(PublicationNqn nqn, List<NvmePort> ports) {
+        this(nqn, ports, false);
+    }
 
     /** Copies the list. */
     public PublishedSubsystem {

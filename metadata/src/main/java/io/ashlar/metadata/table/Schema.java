@@ -24,6 +24,7 @@ import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Receipt;
 import io.ashlar.metadata.model.ReceiptNumber;
 import io.ashlar.metadata.model.ReceiptRange;
+import io.ashlar.metadata.model.RequiredAuthentication;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
@@ -196,7 +197,10 @@ public final class Schema {
                     "snapshots",
                     KeyFormat.VOLUME_SNAPSHOT,
                     message(SnapshotRow.class),
-                    _ -> StorageFormat.SNAPSHOTS,
+                    row ->
+                            RequiredAuthentication.isRecordedIn(row.publications())
+                                    ? StorageFormat.SCHEDULE_OPTIONS
+                                    : StorageFormat.SNAPSHOTS,
                     TablesView::snapshots);
 
     /** See {@link TablesView#planned()}. */
@@ -468,6 +472,9 @@ public final class Schema {
      * names.
      */
     private static StorageFormat formatOfVolume(VolumeRow row) {
+        if (RequiredAuthentication.isRecordedIn(row.publications())) {
+            return StorageFormat.SCHEDULE_OPTIONS;
+        }
         if (row.blockBytes() != VolumeRow.DEFAULT_BLOCK_BYTES
                 || !row.labels().isEmpty()
                 || !row.formerNames().isEmpty()) {

@@ -26,7 +26,10 @@ public enum StorageFormat {
     REWRITES(5),
     /** Quotas on stored bytes and snapshots, which earlier releases would not enforce. */
     STORAGE_QUOTAS(6),
-    /** Restore drills or schedules by label, which earlier releases would not run. */
+    /**
+     * Restore drills or schedules by label, which earlier releases would not run, or publications
+     * that require authentication.
+     */
     SCHEDULE_OPTIONS(7);
 
     private final int number;

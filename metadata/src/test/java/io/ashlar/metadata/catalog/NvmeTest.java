@@ -8,6 +8,7 @@ import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -28,6 +29,7 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.NvmePaths;
 import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.PublishedSubsystem;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
@@ -39,6 +41,7 @@ import io.ashlar.metadata.store.Applied;
 import io.ashlar.metadata.store.Store;
 import io.ashlar.metadata.table.MemoryTables;
 import io.ashlar.metadata.table.Tables;
+import io.ashlar.metadata.table.TablesView;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -343,6 +346,81 @@ class NvmeTest {
         assertFalse(Nqn.isValid(RowCodec.encode(row).getPublications().getRows(0).getNode()));
         assertEquals(row, RowCodec.decode(RowCodec.encode(row)));
         assertTrue(new Event.VolumePublished(db, row.publications()).level() > Event.NVME_LEVEL);
+    }
+
+    private static Command requireAuthentication(String name, String host, boolean required) {
+        return new Command.PublishToHost(name, host, false, true, required);
+    }
+
+    private List<Boolean> requirements(TablesView tables) {
+        GroupState group = new GroupState(List.of(), "", 0, Duration.ZERO);
+        return ((Answer.Published) Reader.answer(tables, group, new Query.ListPublished(HOST)))
+                .subsystems().stream().map(PublishedSubsystem::requiresAuthentication).toList();
+    }
+
+    @Test
+    void aPublicationKeepsItsNqnWhenItsRequirementChanges() {
+        allListen();
+        for (String suffix : List.of("", ":p5")) {
+            List<String> nqn = List.of(nqn(Optional.empty()) + suffix);
+            Publications before = view(accepted(publish("db", HOST))).volume().publications();
+
+            Publications on =
+                    view(accepted(requireAuthentication("db", HOST, true))).volume().publications();
+            assertEquals(nqn, published(HOST));
+            assertNotEquals(
+                    before.rows().getFirst().number(),
+                    on.rows().getFirst().number(),
+                    "the coordinator must fence the earlier attachments");
+            for (Command repeated :
+                    List.of(publish("db", HOST), requireAuthentication("db", HOST, true))) {
+                assertEquals(on, view(accepted(repeated)).volume().publications());
+            }
+            assertEquals(List.of(true), requirements(catalog.tables()));
+
+            Publications off =
+                    view(accepted(requireAuthentication("db", HOST, false)))
+                            .volume()
+                            .publications();
+            assertEquals(nqn, published(HOST));
+            assertEquals(on.rows().getFirst().number(), off.rows().getFirst().number());
+            assertEquals(List.of(false), requirements(catalog.tables()));
+            accepted(new Command.UnpublishVolume("db", HOST, 0));
+        }
+    }
+
+    @Test
+    void anEarlierReleaseNeverServesAPublicationThatRequiresAuthentication() {
+        allListen();
+        SnapshotId snapshot = snapshot("db");
+        runs(2, ServerReport.NUMBERED_SUBSYSTEMS);
+        refused(ErrorCode.WRONG_VERSION, "'server-2'", requireAuthentication("db", HOST, true));
+        runs(2, ServerReport.ABILITIES);
+
+        accepted(requireAuthentication("db@s", HOST, true));
+        VolumeView view = view(accepted(requireAuthentication("db", HOST, true)));
+
+        Publications ofVolume = view.volume().publications();
+        Publications ofSnapshot = view.snapshots().getFirst().publications();
+        assertEquals(List.of(), names(HOST));
+        assertEquals(
+                "nqn.2014-08.org.nvmexpress:uuid:1 (authenticated)",
+                RowCodec.encode(view.volume()).getPublications().getRows(0).getNode());
+        assertEquals(11, new Event.VolumePublished(db, ofVolume).level());
+        assertEquals(11, new Event.SnapshotPublished(db, snapshot, ofSnapshot).level());
+        assertEquals(List.of(true, true), requirements(imported(exported())));
+    }
+
+    @Test
+    void onlyAHostThatCanAuthenticateIsRequiredTo() {
+        allListen();
+        for (String node : List.of("nbd-client", NodeNqn.nodeId("worker").orElseThrow())) {
+            refused(
+                    ErrorCode.INVALID,
+                    "cannot authenticate",
+                    requireAuthentication("db", node, true));
+        }
+        refused(ErrorCode.INVALID, "no spaces", publish("db", HOST + " (authenticated)"));
     }
 
     @Test

@@ -144,6 +144,10 @@ final class PairCommands {
                             ID, "db", row.name(), "clone", 0, PairCluster.TWO_MIRRORS),
                     new Command.PublishVolume(
                             "db@" + row.name(), "nqn.2014-08.org.example:host", true, true),
+                    new Command.PublishToHost(
+                            "db", "nqn.2014-08.org.example:host", false, true, true),
+                    new Command.PublishToHost(
+                            "db@" + row.name(), "nqn.2014-08.org.example:host", true, true, true),
                     new Command.HoldSnapshot(new HoldRow(ID, row.key(), "a reader", 0), false),
                     LongOperation.startRewrite(volume, ID, RewriteSource.ofSnapshot(row), false));
         }

@@ -706,7 +706,8 @@ public final class Samples {
                         LABELS,
                         ScheduleSettings.ofSnapshots(new Recurrence(new Period(3600), 60), 24)),
                 new Command.RemoveSelector(320),
-                new Command.ApplySelectors());
+                new Command.ApplySelectors(),
+                new Command.PublishToHost("db", "nqn.host", true, true, true));
     }
 
     private static final ServerReport REPORT =

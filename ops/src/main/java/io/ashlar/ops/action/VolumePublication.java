@@ -17,6 +17,7 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.attach.Addresses;
 import io.ashlar.ops.report.DoneReport;
+import io.ashlar.ops.report.HostPublicationReport;
 import io.ashlar.ops.report.NbdExportReport;
 import io.ashlar.ops.report.NvmeReport;
 import java.time.Duration;
@@ -109,8 +110,12 @@ public final class VolumePublication {
     /**
      * Publishes the volume or snapshot to an NVMe host, and waits until the coordinator enforces
      * that. Repeating the call changes nothing.
+     *
+     * @param requireAuth whether the host must authenticate; empty keeps the setting of an existing
+     *     publication
      */
-    public NvmeReport publishToHost(String hostNqn, boolean readOnly, boolean shared) {
+    public HostPublicationReport publishToHost(
+            String hostNqn, boolean readOnly, boolean shared, Optional<Boolean> requireAuth) {
         if (!Publications.isHost(hostNqn)) {
             throw new StorageException(
                     ErrorCode.INVALID,
@@ -125,7 +130,11 @@ public final class VolumePublication {
                     ErrorCode.CONFLICT,
                     "no server listens for NVMe: start the servers with --nvme HOST, after all metadata peers run this version");
         }
-        Command command = new Command.PublishVolume(volume, hostNqn, readOnly, shared);
+        Command command =
+                requireAuth.isPresent()
+                        ? new Command.PublishToHost(
+                                volume, hostNqn, readOnly, shared, requireAuth.get())
+                        : new Command.PublishVolume(volume, hostNqn, readOnly, shared);
         VolumeView view =
                 Answers.retryWhileUnavailable(() -> metadata.submit(command, Answer.Volume.class))
                         .view();
@@ -133,23 +142,24 @@ public final class VolumePublication {
             enforced(view);
         }
         return hosts(view, servers).stream()
-                .filter(report -> report.host().equals(hostNqn))
+                .filter(report -> report.target().host().equals(hostNqn))
                 .findFirst()
                 .orElseThrow(() -> unpublishedSince(hostNqn));
     }
 
     /** Lists the publications to NVMe hosts. */
-    public List<NvmeReport> hosts() {
+    public List<HostPublicationReport> hosts() {
         return hosts(
                 metadata.volumeOrRetained(
                         SnapshotName.of(volume).map(SnapshotName::volume).orElse(volume)),
                 servers());
     }
 
-    private List<NvmeReport> hosts(VolumeView view, List<ServerRow> servers) {
+    private List<HostPublicationReport> hosts(VolumeView view, List<ServerRow> servers) {
         ClusterId cluster = metadata.ask(new Query.ShowStatus(true), Answer.Status.class).cluster();
         return NvmeReport.of(cluster, view, servers).stream()
                 .filter(report -> report.name().equals(volume))
+                .map(report -> HostPublicationReport.of(report, view))
                 .toList();
     }
 

@@ -447,17 +447,27 @@ final class VolumeCommands {
                             names = "--shared",
                             description = "Allows further publications that are also shared.")
                     boolean shared,
+            @Option(
+                            names = "--require-auth",
+                            paramLabel = "on|off",
+                            description =
+                                    "Makes every server refuse the NVMe host unless it authenticates. It also changes an existing publication (default: unchanged; off for a new one).")
+                    Optional<OnOff> requireAuth,
             @Option(names = "--json", description = "The same as '-o json'.") boolean json) {
         session.format(json ? OutputFormat.JSON : session.format());
         if (host.isPresent() == node.isPresent()) {
             throw new StorageException(ErrorCode.INVALID, "add either --host NQN or --node NODE");
+        }
+        if (node.isPresent() && requireAuth.isPresent()) {
+            throw new StorageException(ErrorCode.INVALID, "--require-auth needs --host NQN");
         }
         Report report =
                 session.withClient(metadata -> {
                     VolumePublication publication =
                             new VolumePublication(MetadataRequests.over(metadata), name);
                     return host.isPresent()
-                            ? publication.publishToHost(host.get(), readOnly, shared)
+                            ? publication.publishToHost(
+                                    host.get(), readOnly, shared, requireAuth.map(OnOff.ON::equals))
                             : publication.publishToNode(node.orElseThrow(), readOnly, shared);
                 });
         session.print(report);

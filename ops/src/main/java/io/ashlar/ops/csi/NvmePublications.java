@@ -24,7 +24,8 @@ record NvmePublications(Cluster cluster, String node) {
         view(volume); // NOT_FOUND for the name of a snapshot, which could be published, too
         NvmeReport report =
                 new VolumePublication(new ClusterRequests(cluster), volume)
-                        .publishToHost(node, readOnly, shared);
+                        .publishToHost(node, readOnly, shared, Optional.empty())
+                        .target();
         return new NvmeTarget(
                 export(view(volume))
                         .orElseThrow(() ->

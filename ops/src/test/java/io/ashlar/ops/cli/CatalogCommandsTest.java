@@ -29,7 +29,7 @@ class CatalogCommandsTest {
             volume label: SetLabels
             volume override: OverrideInSync OverrideWithZeros
             resume: ResumeInSync
-            volume publish: PublishVolume
+            volume publish: PublishVolume PublishToHost
             volume rekey: ConfigureVolume
             volume rename: RenameVolume
             volume set: ConfigureVolume

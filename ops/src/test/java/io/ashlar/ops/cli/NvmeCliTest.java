@@ -146,6 +146,21 @@ class NvmeCliTest implements MetadataClient {
     }
 
     @Test
+    void aPublicationRequiresAuthenticationUntilThatIsTurnedOff() throws IOException {
+        String publish = "volume publish db --json --host " + HOST;
+        JsonNode plain = json(publish);
+        assertEquals("false", plain.get("requireAuth").asText());
+
+        JsonNode required = json(publish + " --require-auth on");
+        assertEquals("true", required.get("requireAuth").asText());
+        assertEquals(plain.get("subsystem"), required.get("subsystem"));
+        assertContains("--dhchap-secret SECRET", succeeds("volume publish db --host " + HOST));
+
+        assertEquals(plain, json(publish + " --require-auth off"));
+        fails("needs --host", "volume publish db --node vm --require-auth on");
+    }
+
+    @Test
     void publishPrintsTheCommandsForTheHost() throws IOException {
         String text = succeeds("volume publish db --host " + HOST);
 

@@ -13,8 +13,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Ends the attachments of NVMe hosts to snapshots that were unpublished or deleted. A volume's
- * coordinator does this for the volume, but snapshots are read without one. Thread-safe.
+ * Ends the attachments of NVMe hosts to snapshots that were unpublished or deleted, or whose
+ * publication now requires authentication. A volume's coordinator does this for the volume, but
+ * snapshots are read without one. Thread-safe.
  */
 public final class SnapshotAttachments {
 
@@ -30,8 +31,9 @@ public final class SnapshotAttachments {
     }
 
     /** Returns an attachment that is lost when the publication ends. Runs on its loop. */
-    AttachedVolume watch(PublicationNqn subsystem, String host, AttachedVolume snapshot) {
-        Attachment attachment = new Attachment(subsystem, host, snapshot);
+    AttachedVolume watch(
+            PublicationNqn subsystem, String host, boolean authenticated, AttachedVolume snapshot) {
+        Attachment attachment = new Attachment(subsystem, host, authenticated, snapshot);
         snapshot.onLost(attachment::lose);
         attachments.add(attachment);
         return attachment;
@@ -43,12 +45,15 @@ public final class SnapshotAttachments {
         Map<String, List<Attachment>> byHost =
                 attachments.stream().collect(Collectors.groupingBy(attachment -> attachment.host));
         byHost.forEach((host, ofHost) -> {
-            Set<PublicationNqn> valid =
+            Map<PublicationNqn, Boolean> required =
                     published.apply(host).stream()
-                            .map(PublishedSubsystem::nqn)
-                            .collect(Collectors.toSet());
+                            .collect(
+                                    Collectors.toMap(
+                                            PublishedSubsystem::nqn,
+                                            PublishedSubsystem::requiresAuthentication));
             for (Attachment attachment : ofHost) {
-                if (!valid.contains(attachment.subsystem)) {
+                Boolean now = required.get(attachment.subsystem);
+                if (now == null || (now && !attachment.authenticated)) {
                     attachment.loop().execute(attachment::lose);
                 }
             }
@@ -59,12 +64,21 @@ public final class SnapshotAttachments {
 
         private final PublicationNqn subsystem;
         private final String host;
+
+        /** Whether the publication required authentication when this was attached. */
+        private final boolean authenticated;
+
         private Optional<Runnable> onLost = Optional.empty();
 
-        Attachment(PublicationNqn subsystem, String host, AttachedVolume snapshot) {
+        Attachment(
+                PublicationNqn subsystem,
+                String host,
+                boolean authenticated,
+                AttachedVolume snapshot) {
             super(snapshot);
             this.subsystem = subsystem;
             this.host = host;
+            this.authenticated = authenticated;
         }
 
         /** Does nothing if the front end has no callback yet; the next poll calls it again. */

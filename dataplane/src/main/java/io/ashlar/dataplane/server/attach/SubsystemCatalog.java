@@ -20,6 +20,7 @@ import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.PublishedSubsystem;
+import io.ashlar.metadata.model.RequiredAuthentication;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -206,7 +207,10 @@ public final class SubsystemCatalog implements SubsystemDirectory {
                 opener.attach(
                         view,
                         publication.get().number(),
-                        opened(view, volume -> readOnly ? new ReadOnlyVolume(volume) : volume));
+                        opened(
+                                view,
+                                RequiredAuthentication.of(publication.get()),
+                                volume -> readOnly ? new ReadOnlyVolume(volume) : volume));
             }
         }
 
@@ -220,10 +224,15 @@ public final class SubsystemCatalog implements SubsystemDirectory {
             } else if (!found.current() || ofHost(row.get().publications()).isEmpty()) {
                 refuse(found, ErrorCode.FENCED, "is not published to " + host);
             } else {
+                boolean required =
+                        RequiredAuthentication.of(ofHost(row.get().publications()).orElseThrow());
                 opener.open(
                         found.view(),
                         row.get(),
-                        opened(found.view(), opened -> snapshots.watch(subsystem, host, opened)));
+                        opened(
+                                found.view(),
+                                required,
+                                opened -> snapshots.watch(subsystem, host, required, opened)));
             }
         }
 
@@ -260,14 +269,18 @@ public final class SubsystemCatalog implements SubsystemDirectory {
          * A takeover can fail with the codes that make a host give up its path, for reasons that
          * pass. The host is told to try again, and its next lookup decides.
          */
-        private Reply<AttachedVolume> opened(VolumeView view, UnaryOperator<AttachedVolume> wrap) {
+        private Reply<AttachedVolume> opened(
+                VolumeView view,
+                boolean requiresAuthentication,
+                UnaryOperator<AttachedVolume> wrap) {
             return Reply.of(
                     volume ->
                             reply.done(
                                     new Namespace(
                                             new SingleReplyVolume(wrap.apply(volume)),
                                             view.volume().blockBytes(),
-                                            slot)),
+                                            slot,
+                                            requiresAuthentication)),
                     (code, message) ->
                             reply.failed(
                                     code == ErrorCode.NOT_FOUND || code == ErrorCode.FENCED

@@ -30,6 +30,7 @@ class AuthenticatedQueueTest {
     private static final int AUTHENTICATION_REQUIRED = 0x4191;
     private static final int ANY_CONTROLLER = 0xffff;
 
+    private final Path file;
     private final SecretsFile secrets;
     private final NvmeTestServer server;
     private final String subsystem;
@@ -37,7 +38,7 @@ class AuthenticatedQueueTest {
     private final ChapHost stranger;
 
     AuthenticatedQueueTest(@TempDir Path folder) throws IOException {
-        Path file = Files.createTempFile(folder, "secrets", ""); // readable only by its owner
+        file = Files.createTempFile(folder, "secrets", ""); // readable only by its owner
         Files.writeString(file, String.join(" ", ChapHost.NQN, SECRET, CONTROLLER_SECRET));
         secrets = SecretsFile.open(file, false);
         server = new NvmeTestServer(secrets);
@@ -107,9 +108,7 @@ class AuthenticatedQueueTest {
             int controller = connect(admin, 0, ANY_CONTROLLER);
             assertEquals(AUTHENTICATION_REQUIRED, enable(admin));
             authenticate(admin);
-            assertEquals(0, enable(admin));
-            ByteBuffer status = HostPdus.fabrics(4, 0).putInt(44, 0x1c);
-            Await.until(() -> (admin.call(status).result() & 1) != 0);
+            makeReady(admin);
 
             connect(intruder, 1, controller);
             assertEquals(AUTHENTICATION_REQUIRED, read(intruder));
@@ -127,8 +126,8 @@ class AuthenticatedQueueTest {
     }
 
     @Test
-    void aServerThatHasLostAHostsLineLetsItTryAgain(@TempDir Path folder) throws IOException {
-        Path file = Files.createTempFile(folder, "empty", "");
+    void aServerThatHasLostAHostsLineLetsItTryAgain() throws IOException {
+        Files.writeString(file, "");
         SecretsFile lacking = SecretsFile.open(file, /* required= */ true);
         try (NvmeTestServer strict = new NvmeTestServer(lacking);
                 RawQueue early = new RawQueue(strict.address(), false);
@@ -141,6 +140,55 @@ class AuthenticatedQueueTest {
             connect(later, 0, ANY_CONTROLLER);
             authenticate(later);
         }
+    }
+
+    @Test
+    void aServerWithoutTheSecretRefusesAPublicationThatRequiresIt(@TempDir Path folder)
+            throws IOException {
+        HostSecrets stale = SecretsFile.open(Files.createTempFile(folder, "empty", ""), false);
+        for (HostSecrets weak : List.of(HostSecrets.NONE, stale)) {
+            try (NvmeTestServer other = new NvmeTestServer(weak);
+                    RawQueue before = new RawQueue(other.address(), false);
+                    RawQueue after = new RawQueue(other.address(), false)) {
+                assertEquals(subsystem, other.add(1 << 20).nqn().toString());
+                byte[] names = HostPdus.connectData(subsystem, ChapHost.NQN, ANY_CONTROLLER);
+                assertEquals(0, before.call(HostPdus.connect(0, 32, 0), names).status());
+                makeReady(before);
+
+                other.requireAuthentication();
+
+                before.assertClosed();
+                assertBusy(after, 0, ANY_CONTROLLER);
+            }
+        }
+    }
+
+    @Test
+    void anAuthenticatedControllerStaysAndAdmitsNoQueueWithoutASecret() throws IOException {
+        try (RawQueue admin = new RawQueue(server.address(), false);
+                RawQueue io = new RawQueue(server.address(), false);
+                RawQueue late = new RawQueue(server.address(), false)) {
+            int controller = connect(admin, 0, ANY_CONTROLLER);
+            authenticate(admin);
+            makeReady(admin);
+            admin.call(HostPdus.entry(0x09, 0, 0, 0).putInt(40, 7).putInt(44, 0x1_0001));
+            connect(io, 1, controller);
+            authenticate(io);
+
+            server.requireAuthentication();
+            Await.until(() -> read(io) == 0);
+
+            Files.writeString(file, "");
+            secrets.readAgain();
+            assertBusy(late, 2, controller);
+            assertEquals(0, read(io));
+        }
+    }
+
+    private static void makeReady(RawQueue admin) throws IOException {
+        assertEquals(0, enable(admin));
+        ByteBuffer status = HostPdus.fabrics(4, 0).putInt(44, 0x1c);
+        Await.until(() -> (admin.call(status).result() & 1) != 0);
     }
 
     /** Controller Busy, without Do Not Retry. */
@@ -164,9 +212,7 @@ class AuthenticatedQueueTest {
                 RawQueue io = new RawQueue(server.address(), false)) {
             int controller = connect(admin, 0, ANY_CONTROLLER);
             authenticate(admin);
-            assertEquals(0, enable(admin));
-            ByteBuffer status = HostPdus.fabrics(4, 0).putInt(44, 0x1c);
-            Await.until(() -> (admin.call(status).result() & 1) != 0);
+            makeReady(admin);
             connect(io, 1, controller);
             authenticate(io);
             assertRefusesTheStranger(io);

@@ -98,6 +98,7 @@ public final class CommandPlanner {
                 RewritePlans.checkPublication(tables, c);
                 yield PublicationPlans.publish(tables, leader, c);
             }
+            case Command.PublishToHost c -> PublicationPlans.publish(tables, leader, c);
             case Command.UnpublishVolume c -> PublicationPlans.unpublish(tables, c);
             case Command.DeleteVolume c -> VolumePlans.delete(tables, leader, c);
             case Command.RegisterServer c -> ServerPlans.register(tables, leader, c);

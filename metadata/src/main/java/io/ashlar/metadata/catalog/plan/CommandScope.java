@@ -73,6 +73,14 @@ record CommandScope(Role role, List<String> names, String text) {
                     volumes(List.of(c.volume()), "the labels of %s were changed");
             case Command.DeleteVolume c -> volumes(List.of(c.name()), "%s was deleted");
             case Command.PublishVolume c -> export(c.volume(), "was published to " + c.node());
+            case Command.PublishToHost c ->
+                    export(
+                            c.volume(),
+                            "was published to "
+                                    + c.host()
+                                    + (c.requireAuthentication()
+                                            ? ", which must authenticate"
+                                            : ", without requiring authentication"));
             case Command.UnpublishVolume c ->
                     export(
                             c.volume(),

@@ -16,6 +16,7 @@ import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Publications.Publication;
+import io.ashlar.metadata.model.RequiredAuthentication;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
@@ -70,6 +71,43 @@ final class PublicationPlans {
 
     static Decision publish(TablesView tables, LeaderView leader, Command.PublishVolume c) {
         Target target = Target.named(tables, c.volume());
+        return added(tables, leader, target, c)
+                .map(target::changedTo)
+                .orElseGet(() -> target.unchanged(tables));
+    }
+
+    static Decision publish(TablesView tables, LeaderView leader, Command.PublishToHost c) {
+        Command.PublishVolume plain =
+                new Command.PublishVolume(c.volume(), c.host(), c.readOnly(), c.shared());
+        RewritePlans.checkPublication(tables, plain);
+        Target target = Target.named(tables, c.volume());
+        boolean required = c.requireAuthentication();
+        if (!Publications.isHost(c.host()) || (required && NodeNqn.isNodeId(c.host()))) {
+            throw new Refusal(
+                    ErrorCode.INVALID,
+                    "'%s' cannot authenticate: only NVMe hosts outside Kubernetes can"
+                            .formatted(c.host()));
+        }
+        Publications now = target.publications();
+        Optional<Publications> added = added(tables, leader, target, plain);
+        if (RequiredAuthentication.of(now, c.host()) == required) {
+            return added.map(target::changedTo).orElseGet(() -> target.unchanged(tables));
+        }
+        if (required) {
+            SnapshotPlans.checkServers(
+                    tables,
+                    leader.reports(),
+                    Feature.REQUIRED_AUTHENTICATION,
+                    "publications that require authentication");
+        }
+        return target.changedTo(
+                RequiredAuthentication.with(
+                        added.orElse(now), c.host(), required, now.changes() + 1));
+    }
+
+    /** Returns the list with the new publication, or empty if that exists already. */
+    private static Optional<Publications> added(
+            TablesView tables, LeaderView leader, Target target, Command.PublishVolume c) {
         checkNode(c.node());
         target.snapshot().ifPresent(row -> checkSnapshot(target, row, c.node()));
         boolean readOnly = c.readOnly() || target.snapshot().isPresent();
@@ -78,7 +116,7 @@ final class PublicationPlans {
         Optional<Publication> existing = now.of(c.node());
         if (existing.isPresent()) {
             checkSame(target, existing.get(), readOnly, shared);
-            return target.unchanged(tables);
+            return Optional.empty();
         }
         checkOthers(target, shared);
         if (Publications.isHost(c.node())) {
@@ -94,9 +132,9 @@ final class PublicationPlans {
                     leader.reports(),
                     Feature.NUMBERED_SUBSYSTEMS,
                     "a fence against the NVMe writes of ended publications");
-            return target.changedTo(NumberedSubsystems.with(now, c.node(), shared));
+            return Optional.of(NumberedSubsystems.with(now, c.node(), shared));
         }
-        return target.changedTo(now.with(c.node(), readOnly, shared));
+        return Optional.of(now.with(c.node(), readOnly, shared));
     }
 
     private static void checkNode(String node) {

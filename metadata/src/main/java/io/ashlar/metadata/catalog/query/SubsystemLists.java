@@ -9,8 +9,11 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.NvmePaths;
+import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.PublishedSubsystem;
+import io.ashlar.metadata.model.RequiredAuthentication;
 import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
@@ -22,11 +25,11 @@ public final class SubsystemLists {
 
     private SubsystemLists() {}
 
-    /** Omits the numbered subsystems, whose NQNs this answer cannot express. */
+    /** Omits the subsystems that the servers which send this query cannot serve. */
     public static Answer answer(TablesView tables, Query.ListSubsystems q) {
         return new Answer.Subsystems(
                 list(tables, q.hostNqn()).stream()
-                        .filter(one -> !one.nqn().isNumbered())
+                        .filter(one -> !one.nqn().isNumbered() && !one.requiresAuthentication())
                         .map(one -> new Answer.Subsystem(one.nqn().base(), one.ports()))
                         .toList());
     }
@@ -53,9 +56,21 @@ public final class SubsystemLists {
             subsystems.add(
                     new PublishedSubsystem(
                             nqn(cluster, volume, key),
-                            NvmePaths.of(key.volume(), placed(tables, volume), servers)));
+                            NvmePaths.of(key.volume(), placed(tables, volume), servers),
+                            RequiredAuthentication.of(publications(tables, volume, key), host)));
         }
         return subsystems;
+    }
+
+    private static Publications publications(
+            TablesView tables, VolumeRow volume, HostSubsystem key) {
+        return key.snapshot()
+                .map(id ->
+                        tables.snapshots()
+                                .get(new SnapshotKey(key.volume(), id))
+                                .orElseThrow()
+                                .publications())
+                .orElse(volume.publications());
     }
 
     private static PublicationNqn nqn(ClusterId cluster, VolumeRow volume, HostSubsystem key) {

@@ -4,12 +4,15 @@ import static io.ashlar.ops.api.route.Access.CHANGE_VOLUMES;
 import static io.ashlar.ops.api.route.Access.READ;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.ops.action.VolumePublication;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Page;
 import io.ashlar.ops.api.route.Parameter;
 import io.ashlar.ops.api.route.Route;
+import io.ashlar.ops.report.HostPublicationReport;
 import io.ashlar.ops.report.NbdExportReport;
 import io.ashlar.ops.report.NvmeReport;
 import java.util.List;
@@ -29,15 +32,24 @@ final class PublicationRoutes {
                     String node,
             Optional<Boolean> readOnly,
             @JsonPropertyDescription("Allows further publications that are also shared.")
-                    Optional<Boolean> shared) {}
+                    Optional<Boolean> shared,
+            @JsonPropertyDescription(
+                            "Whether every server refuses the NVMe host unless it authenticates. It also changes an existing publication, which stays as it is without this field.")
+                    Optional<Boolean> requireAuth) {}
 
     /** A publication has the field for its node's protocol. */
     record Publication(
             String node, boolean readOnly, Optional<NvmeTarget> nvme, Optional<NbdTarget> nbd) {
 
-        static Publication of(NvmeReport host) {
+        static Publication of(HostPublicationReport published) {
+            NvmeReport host = published.target();
             NvmeTarget target =
-                    new NvmeTarget(host.subsystem(), host.uuid(), host.device(), host.addresses());
+                    new NvmeTarget(
+                            host.subsystem(),
+                            host.uuid(),
+                            host.device(),
+                            host.addresses(),
+                            published.requireAuth());
             return new Publication(
                     host.host(), host.readOnly(), Optional.of(target), Optional.empty());
         }
@@ -56,7 +68,8 @@ final class PublicationRoutes {
             @JsonPropertyDescription("The namespace's UUID.") String uuid,
             @JsonPropertyDescription("The disk's stable path on a Linux host.") String device,
             @JsonPropertyDescription("The `host:port` of each path, best first.")
-                    List<String> addresses) {}
+                    List<String> addresses,
+            @JsonPropertyDescription("Whether the host must authenticate.") boolean requireAuth) {}
 
     record NbdTarget(
             @JsonPropertyDescription("The export name, which is different for each publication.")
@@ -116,8 +129,13 @@ final class PublicationRoutes {
     private static Publication publish(Call call, NewPublication wanted) {
         boolean readOnly = wanted.readOnly.orElse(false);
         boolean shared = wanted.shared.orElse(false);
+        if (wanted.requireAuth.orElse(false) && !Publications.isHost(wanted.node)) {
+            throw new StorageException(ErrorCode.INVALID, "requireAuth is only for NVMe hosts");
+        }
         return Publications.isHost(wanted.node)
-                ? Publication.of(target(call).publishToHost(wanted.node, readOnly, shared))
+                ? Publication.of(
+                        target(call)
+                                .publishToHost(wanted.node, readOnly, shared, wanted.requireAuth))
                 : Publication.of(target(call).publishToNode(wanted.node, readOnly, shared));
     }
 }
