@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the commands of the installation page verbatim on three clean Debian machines: the first
@@ -114,6 +115,13 @@ class PackageIT {
         machines.run(1, "systemctl is-active ashlar-server");
         untilItSucceeds(machines, "systemctl is-active ashlar-attach@db");
         machines.run(1, "echo ashlar:db2:8 >/sys/block/nbd4242/backend");
+    }
+
+    @Test
+    @Tag("full")
+    void detachesAVolumeOnlyAtAStopAndWhenItIsUnused(@TempDir Path scratch) {
+        Program.run(
+                LIMIT, "unshare", "--mount", "src/test/sh/detaches-a-volume", scratch.toString());
     }
 
     @Test
