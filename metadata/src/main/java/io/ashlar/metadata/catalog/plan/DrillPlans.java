@@ -211,7 +211,7 @@ final class DrillPlans {
                 .orElseThrow(() ->
                         new Refusal(
                                 ErrorCode.FENCED,
-                                "drill %d of backup schedule %d has ended"
+                                "drill %s of backup schedule %s has ended"
                                         .formatted(run.epoch(), run.job())));
     }
 }
