@@ -41,6 +41,10 @@ final class NvmeDisks implements Disks {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(5);
+
+    /** After this many checks, complete paths are compared with the servers' list too. */
+    static final int CHECKS_PER_REFRESH = 24;
+
     private static final int LOCKS = 64;
 
     private final NvmeHost host;
@@ -56,6 +60,7 @@ final class NvmeDisks implements Disks {
     private final Map<String, Integer> wantedPaths = new ConcurrentHashMap<>();
 
     private volatile boolean closed;
+    private long checks;
 
     NvmeDisks(NvmeHost host, String node, NvmeNotes notes, Servers servers, Duration timeout) {
         this.host = host;
@@ -266,8 +271,14 @@ final class NvmeDisks implements Disks {
         return this;
     }
 
-    /** Checks each volume once. It asks the metadata group only about those that lack a path. */
+    /**
+     * Checks each volume once. It asks the metadata group about those that lack a path, and rarely
+     * about the others, whose servers change with a drain.
+     */
     void repair() {
+        if (++checks % CHECKS_PER_REFRESH == 0) {
+            wantedPaths.clear();
+        }
         List<Controller> all = host.controllers(_ -> true);
         for (String volume : notes.volumes()) {
             logFailure(

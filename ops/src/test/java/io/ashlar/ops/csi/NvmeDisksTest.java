@@ -200,6 +200,18 @@ class NvmeDisksTest {
     }
 
     @Test
+    void addsANewlyListedServerAlthoughAllPathsWork() {
+        attach();
+        metadata = () -> Optional.of(addresses(A, B, D));
+        queries = 0;
+        for (int check = 0; check < NvmeDisks.CHECKS_PER_REFRESH; check++) {
+            disks.repair();
+        }
+        assertEquals(1, queries);
+        assertEquals(4, new NvmeHost(root, kernel).controllers(_ -> true).size());
+    }
+
+    @Test
     void keepsTheDeviceWhileAllServersMove() throws IOException {
         attach();
         for (String ip : List.of(A, B, C)) {
