@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 /**
  * Chooses the servers through which NVMe hosts reach a volume and its snapshots. A host keeps
  * retrying a path that is no longer listed, so the choice must rarely change. It therefore depends
- * on where mirrors are placed, but not on the lease, on in-sync sets, or on which servers are up.
+ * on where mirrors are placed and which servers are draining, but not on the lease, on in-sync
+ * sets, or on which servers are up.
  */
 @Internal
 public final class NvmePaths {
@@ -58,7 +59,9 @@ public final class NvmePaths {
         mirrors.forEach(id -> chosen.add(Objects.requireNonNull(listening.remove(id))));
         List<ServerRow> others =
                 listening.values().stream()
-                        .sorted(Comparator.comparingLong(row -> weight(volume, row)))
+                        .sorted(
+                                Comparator.comparing(ServerRow::draining)
+                                        .thenComparingLong(row -> weight(volume, row)))
                         .toList();
         chosen.addAll(others.stream().limit(COUNT - chosen.size()).toList());
         if (chosen.stream().noneMatch(NvmePaths::isAlive)) {
