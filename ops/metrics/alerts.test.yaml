@@ -386,6 +386,26 @@ tests:
     eval_time: 22m
     exp_samples: []
 
+- name: NVMe hosts lack paths or authentication
+  interval: 1m
+  input_series:
+  - {series: 'ashlar_cluster_problems{kind="host-paths"}', values: '1x6 0x2'}
+  - {series: 'ashlar_cluster_problems{kind="host-unauthenticated"}', values: '1x6 0x2'}
+  - {series: 'ashlar_cluster_problems{kind="last-path"}', values: '1x6 0x2'}
+  promql_expr_test:
+  - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+    eval_time: 4m
+    exp_samples: []
+  - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+    eval_time: 6m
+    exp_samples:
+    - {labels: '{alertname="AshlarHostLacksPaths"}', value: 1}
+    - {labels: '{alertname="AshlarHostUnauthenticated"}', value: 1}
+    - {labels: '{alertname="AshlarLastPathDraining"}', value: 1}
+  - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+    eval_time: 8m
+    exp_samples: []
+
 - name: warnings before an outage
   interval: 1m
   input_series:

@@ -159,6 +159,32 @@ groups:
       summary: "volumes match a selector, and cannot get its schedule"
       command: ashlar status
 
+  # ---- NVMe hosts ----
+  - alert: AshlarHostLacksPaths
+    expr: max(ashlar_cluster_problems{kind="host-paths"}) > 0
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $value }} NVMe hosts have fewer paths than they should"
+      description: Run 'nvme connect-all' on these hosts, and check that they reach the servers.
+      command: ashlar status
+  - alert: AshlarHostUnauthenticated
+    expr: max(ashlar_cluster_problems{kind="host-unauthenticated"}) > 0
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $value }} NVMe hosts have a secret, but are connected without authentication"
+      description: A controller without the secret is removed at its next reconnect. Replace it before then.
+      command: ashlar status
+  - alert: AshlarLastPathDraining
+    expr: max(ashlar_cluster_problems{kind="last-path"}) > 0
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $value }} draining servers have the last path of an NVMe host"
+      description: Connect the hosts to other servers before you stop these.
+      command: ashlar status
+
   # ---- disks ----
   - alert: AshlarDeviceFull
     expr: ashlar_device_free_bytes < 1048576

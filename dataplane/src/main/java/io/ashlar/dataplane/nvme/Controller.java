@@ -33,6 +33,7 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
     private final PathAttachment path;
     private final IoQueues io;
     private final SizeChecks sizeChecks;
+    private final LivePath live;
     private final Timeout challenge = new Timeout();
     private final Timeout shutdown = new Timeout();
     private NamespaceInfo namespace;
@@ -63,6 +64,7 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
         this.adminQueue = new AdminQueue(admin, commands, this::close);
         this.logs = new ControllerLogs(commands.events());
         this.sizeChecks = new SizeChecks(loop, context.limits(), logs::namespaceChanged);
+        this.live = new LivePath(connect, subsystem);
         this.path = new PathAttachment(attached.volume(), subsystem, connect, context, this);
     }
 
@@ -74,6 +76,11 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
     /** Thread-safe. */
     EventLoop loop() {
         return loop;
+    }
+
+    /** Thread-safe. */
+    LivePath live() {
+        return live;
     }
 
     /** Returns whether a Connect command comes from this controller's host. Thread-safe. */
@@ -129,6 +136,7 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
                         adminQueue::markActive,
                         ended -> ioClosed(queueId, ended.isIdle() && !connection.wasDropped()));
         io.add(queueId, queue);
+        live.queueOpened(connection.authentication().isRequired());
         connection.enter(queue);
     }
 
@@ -139,6 +147,7 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
      */
     private void ioClosed(int queueId, boolean orderly) {
         io.remove(queueId);
+        live.queueClosed();
         if (orderly) {
             return;
         }
@@ -192,6 +201,7 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
     @Override
     public void changed(AnaState state, long sizeBytes) {
         logs.state(state);
+        live.changed(state);
         growTo(sizeBytes);
         sizeChecks.accessible(state != AnaState.INACCESSIBLE);
         if (state == AnaState.INACCESSIBLE) {

@@ -61,6 +61,13 @@ final class Controllers {
         return Objects.requireNonNullElse(subsystems.get(subsystemNqn), Map.of());
     }
 
+    synchronized List<LivePath> paths() {
+        return subsystems.values().stream()
+                .flatMap(controllers -> controllers.values().stream())
+                .map(Controller::live)
+                .toList();
+    }
+
     synchronized Optional<Controller> find(String subsystemNqn, int id) {
         return Optional.ofNullable(of(subsystemNqn).get(id));
     }

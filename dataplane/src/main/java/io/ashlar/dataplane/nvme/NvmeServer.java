@@ -52,6 +52,13 @@ public final class NvmeServer implements AutoCloseable {
         return sockets.addresses().stream().map(InetSocketAddress.class::cast).toList();
     }
 
+    /** Returns the controllers that have an I/O queue. Thread-safe. */
+    public List<ConnectedHost> connections() {
+        return context.controllers().paths().stream()
+                .flatMap(path -> path.connection(context.secrets()).stream())
+                .toList();
+    }
+
     /** Closes all connections at once. The hosts repeat their commands on other paths. */
     @Override
     public void close() {

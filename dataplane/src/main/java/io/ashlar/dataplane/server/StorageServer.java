@@ -39,6 +39,7 @@ import io.ashlar.dataplane.server.control.Maintenance;
 import io.ashlar.dataplane.server.control.MetadataControl;
 import io.ashlar.dataplane.server.control.Notices;
 import io.ashlar.dataplane.server.control.NvmeAdvertisement;
+import io.ashlar.dataplane.server.control.PathReports;
 import io.ashlar.dataplane.server.control.PeriodicTasks;
 import io.ashlar.dataplane.server.control.ReachabilityCheck;
 import io.ashlar.dataplane.server.control.Reconnections;
@@ -224,7 +225,9 @@ public final class StorageServer implements AutoCloseable {
         subsystems =
                 new SubsystemCatalog(
                         cluster, client, placements, opener, advertisement::port, addresses::known);
-        nvmeAddress = config.nvme().map(nvme -> startNvme(nvme, loops, clients, metrics));
+        Optional<NvmeServer> target =
+                config.nvme().map(nvme -> startNvme(nvme, loops, clients, metrics));
+        nvmeAddress = target.map(this::advertised);
 
         EventLoop loop = loops.next();
         BiFunction<ServerRow, LinkHandler<ToPeer, FromPeer>, Runnable> dial =
@@ -278,7 +281,9 @@ public final class StorageServer implements AutoCloseable {
                         () -> maintenance.lacksAddresses() || advertisement.pending(),
                         "addresses",
                         readAddresses));
-        if (nvmeAddress.isPresent()) {
+        if (target.isPresent()) {
+            PathReports paths = new PathReports(self, client, target.get()::connections);
+            tasks.every(PathReports.INTERVAL, "paths", () -> paths.poll(System.nanoTime()));
             tasks.every(SnapshotAttachments.INTERVAL, "published", subsystems::pollSnapshots);
         }
         MirrorRollbackCheck rollbackCheck =
@@ -577,13 +582,18 @@ public final class StorageServer implements AutoCloseable {
         shard.loop().submit(task).syncUninterruptibly();
     }
 
-    /** Starts the NVMe target, and returns the address to advertise. */
-    private HostPort startNvme(
+    private NvmeServer startNvme(
             NvmeConfig nvme, EventLoopGroup loops, ClientResources clients, Metrics metrics) {
         NvmeServer target =
                 closing(new NvmeServer(loops, subsystems, nvme.secrets(), clients, metrics));
         target.start(nvme.listeners());
-        return nvme.advertisedAt(target.addresses().getFirst().getPort(), peerAddress);
+        return target;
+    }
+
+    private HostPort advertised(NvmeServer target) {
+        return config.nvme()
+                .orElseThrow()
+                .advertisedAt(target.addresses().getFirst().getPort(), peerAddress);
     }
 
     private List<NbdListener> listeners() {

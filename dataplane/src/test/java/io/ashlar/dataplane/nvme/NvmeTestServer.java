@@ -86,6 +86,10 @@ public final class NvmeTestServer implements SubsystemDirectory, AutoCloseable {
         return server.addresses().getFirst();
     }
 
+    public List<ConnectedHost> connections() {
+        return server.connections();
+    }
+
     public Volume add(long sizeBytes) {
         Volume volume =
                 new Volume(

@@ -12,10 +12,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.Await;
 import io.ashlar.dataplane.nbd.NbdLimits;
+import io.ashlar.dataplane.nvme.auth.ChapHost;
 import io.ashlar.dataplane.nvme.auth.HostSecrets;
+import io.ashlar.dataplane.nvme.auth.SecretsFile;
 import io.ashlar.dataplane.volume.HostPath;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +30,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** How a controller reports its path, and challenges its host, over real sockets. */
 final class PathAttachmentTest {
@@ -115,6 +120,32 @@ final class PathAttachmentTest {
     }
 
     @Test
+    void isReportedWhileItIsConnectedAndShowsASecretThatCameLater(@TempDir Path folder)
+            throws IOException {
+        Path file = Files.createTempFile(folder, "secrets", "");
+        SecretsFile secrets = SecretsFile.open(file, false);
+        server.close();
+        server = new NvmeTestServer(secrets);
+        volume = server.add(1 << 20);
+        try (RawHost host = new RawHost(server, volume, false)) {
+            assertEquals(0, host.io.call(io(HostPdus.READ, 1, 0, 1)).status());
+            assertEquals(
+                    List.of(
+                            new ConnectedHost(
+                                    HostPdus.HOST, volume.nqn().base(), true, false, false)),
+                    server.connections());
+            Files.writeString(file, HostPdus.HOST + " " + ChapHost.secret(1, 32, 1));
+            secrets.readAgain();
+            assertEquals(
+                    List.of(
+                            new ConnectedHost(
+                                    HostPdus.HOST, volume.nqn().base(), true, false, true)),
+                    server.connections());
+        }
+        Await.until(() -> server.connections().isEmpty());
+    }
+
+    @Test
     void onlyARequestThatFollowsTheChallengesEventAnswersIt() throws IOException {
         AtomicBoolean answered = new AtomicBoolean();
         try (RawHost host = new RawHost(server, volume, false)) {
@@ -160,6 +191,7 @@ final class PathAttachmentTest {
             assertEquals(0, volume.steering().attachments.get());
             assertEquals(3, host.anaState());
             assertEquals(1, server.counter("nvme.paths.inaccessible"));
+            assertFalse(server.connections().getFirst().accessible());
 
             volume.loop().submit(replies.remove()).syncUninterruptibly();
             RawQueue.Response next = host.io.call(io(READ, 2, 0, 1));

@@ -16,6 +16,7 @@ import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Hold;
+import io.ashlar.metadata.model.HostPaths;
 import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.MirrorReservation;
@@ -574,6 +575,33 @@ public sealed interface Answer {
         /** Copies the list. */
         public Published {
             subsystems = List.copyOf(subsystems);
+        }
+    }
+
+    /** The paths of each publication of a volume and its snapshots to an NVMe host. */
+    @Internal
+    record HostPathList(List<HostPaths> hosts) implements Answer {
+        /** Copies the list. */
+        public HostPathList {
+            hosts = List.copyOf(hosts);
+        }
+    }
+
+    /**
+     * The state of the NVMe paths through one server.
+     *
+     * @param connecting whether hosts may be about to connect to it, or its first report is due
+     * @param missing a warning for each of the first hosts that should have connected to it
+     * @param unchecked the servers of an earlier version, because of which it is unknown whether
+     *     this one has a host's last path
+     */
+    @Internal
+    record ServerPaths(boolean connecting, List<String> missing, List<ServerId> unchecked)
+            implements Answer {
+        /** Copies the lists. */
+        public ServerPaths {
+            missing = List.copyOf(missing);
+            unchecked = List.copyOf(unchecked);
         }
     }
 

@@ -654,13 +654,20 @@ public sealed interface Command {
     /** Internal to the first leader: sets the cluster's id, once. */
     record FormCluster(ClusterId cluster) implements Command {}
 
-    /** Starts or stops moving all mirrors off a server. */
+    /**
+     * Starts or stops moving all mirrors off a server. The start is refused with {@code CONFLICT}
+     * if the server has the last path of an NVMe host.
+     */
     record DrainServer(ServerId server, boolean draining) implements Command {}
+
+    /** Starts to drain a server, even if it has the last path of an NVMe host. */
+    @Internal
+    record ForceDrainServer(ServerId server) implements Command {}
 
     /**
      * Puts a server into maintenance mode. Refused with {@code CONFLICT} if its volumes would keep
-     * too few copies without it. If the server is in maintenance mode already, the window is
-     * renewed without that check, so that a repeated command succeeds.
+     * too few copies without it, or an NVMe host no path. If the server is in maintenance mode
+     * already, the window is renewed without that check, so that a repeated command succeeds.
      *
      * @param duration the time from now after which maintenance mode expires
      */
@@ -674,9 +681,14 @@ public sealed interface Command {
     record ExpireMaintenance(ServerId server, long untilMillis) implements Command {}
 
     /**
-     * Removes a server permanently, which frees its name. Refused while it is alive or has mirrors.
+     * Removes a server permanently, which frees its name. Refused while it is alive or has mirrors,
+     * or if it had the last path of an NVMe host.
      */
     record RemoveServer(ServerId server) implements Command {}
+
+    /** Like {@link RemoveServer}, even if the server had the last path of an NVMe host. */
+    @Internal
+    record ForceRemoveServer(ServerId server) implements Command {}
 
     /** Removes a failed device. Refused while it has mirrors. */
     record RemoveDevice(ServerId server, DeviceId device) implements Command {}

@@ -5,7 +5,9 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.MirrorSpace;
+import io.ashlar.metadata.model.NvmeConnection;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotKey;
@@ -340,6 +342,42 @@ public sealed interface Query {
      */
     @Internal
     record ListPublished(String hostNqn) implements Query {}
+
+    /**
+     * Tells the leader which connections of NVMe hosts have changed on a server. Answered like
+     * {@link ReportSizes}.
+     *
+     * @param number counts the reports; 0 discards the earlier ones
+     * @param complete whether the reports so far include all of the server's connections
+     */
+    @Internal
+    record ReportPaths(
+            ServerId server,
+            long nonce,
+            long number,
+            List<NvmeConnection> changed,
+            List<HostSubsystem> closed,
+            boolean complete)
+            implements Query {
+        /** Copies the lists. */
+        public ReportPaths {
+            changed = List.copyOf(changed);
+            closed = List.copyOf(closed);
+        }
+    }
+
+    /**
+     * Lists the paths of the NVMe hosts of a volume and its snapshots. Answered with {@code
+     * HostPathList}.
+     */
+    @Internal
+    record ListHostPaths(VolumeId volume) implements Query {}
+
+    /**
+     * Asks whether the NVMe hosts have connected to a server. Answered with {@code ServerPaths}.
+     */
+    @Internal
+    record ShowServerPaths(ServerId server) implements Query {}
 
     /** Lists all API tokens, including expired ones. Answered with {@code Tokens}. */
     @Internal

@@ -80,10 +80,15 @@ public final class Catalog implements MetadataClient {
         if (query instanceof Query.ReportSizes sizes) {
             return reachability.heard(sizes);
         }
+        if (query instanceof Query.ReportPaths paths) {
+            return reachability.heard(paths);
+        }
         return Reader.answer(tables, group(), query);
     }
 
     private GroupState group() {
+        long nowMillis = clock.getAsLong();
+        reachability.pollPaths(tables, nowMillis * 1_000_000);
         Map<ServerId, ServerReport> reports = reachability.reports(tables);
         return new GroupState(
                 List.of(PEER),
@@ -95,7 +100,7 @@ public final class Catalog implements MetadataClient {
                         Reachability.cutOff(tables, reports),
                         Map.of(PEER, Event.LEVEL),
                         Map.of(),
-                        clock.getAsLong()));
+                        nowMillis));
     }
 
     /** Returns the current tables, for invariant checks. */

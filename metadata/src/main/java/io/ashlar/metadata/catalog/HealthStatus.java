@@ -3,12 +3,13 @@ package io.ashlar.metadata.catalog;
 import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.catalog.health.ClusterHealth;
 import io.ashlar.metadata.catalog.health.Health;
+import io.ashlar.metadata.catalog.health.HostHealth;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Set;
 
 /** The health of the whole cluster, for the status and the metrics. */
 @Internal
-public record HealthStatus(Shortage shortage, ClusterHealth health) {
+public record HealthStatus(Shortage shortage, ClusterHealth health, HostHealth hosts) {
 
     /**
      * Examines the cluster.
@@ -19,7 +20,9 @@ public record HealthStatus(Shortage shortage, ClusterHealth health) {
         Health health = new Health(tables, group.view(), peersDown);
         Shortage shortage = Shortage.of(tables, health.missingDevices());
         return new HealthStatus(
-                shortage, new ClusterHealth(health, shortage.degraded(), shortage.unavailable()));
+                shortage,
+                new ClusterHealth(health, shortage.degraded(), shortage.unavailable()),
+                new HostHealth(tables, group.view()));
     }
 
     /** Returns the number of extents with fewer usable mirrors than their policy requires. */

@@ -5,6 +5,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.KnownPaths;
 import io.ashlar.metadata.model.KnownSizes;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
@@ -36,6 +37,7 @@ public final class Reachability {
 
     private final Map<ServerId, LastReport> lastReports = new HashMap<>();
     private final SizeLedger sizes;
+    private final PathLedger paths = new PathLedger();
 
     /** Creates a tracker without reports. */
     public Reachability() {
@@ -52,6 +54,7 @@ public final class Reachability {
     public synchronized void restart() {
         lastReports.clear();
         sizes.restart();
+        paths.restart();
     }
 
     /** Records the report that a heartbeat carries. */
@@ -68,14 +71,34 @@ public final class Reachability {
                         ErrorCode.CONFLICT, "the leader lacks the earlier size reports");
     }
 
+    /** Records the NVMe connections that a server reports, and returns the answer for it. */
+    @Internal
+    public Answer heard(Query.ReportPaths report) {
+        return paths.add(report)
+                ? new Answer.Done()
+                : new Answer.Rejected(
+                        ErrorCode.CONFLICT, "the leader lacks the earlier path reports");
+    }
+
+    /**
+     * Notes which paths NVMe hosts have lost. Call it before {@link #reports}.
+     *
+     * @param now a monotonic time in nanoseconds
+     */
+    @Internal
+    public void pollPaths(TablesView tables, long now) {
+        paths.poll(tables, now);
+    }
+
     /**
      * Returns the last report of each live server process, each with the known sizes of all
-     * mirrors.
+     * mirrors, and the known paths of all NVMe hosts.
      */
     public synchronized Map<ServerId, ServerReport> reports(TablesView tables) {
         Map<ServerId, ServerReport> reports = new HashMap<>();
         List<ServerRow> servers = tables.servers().rows();
         Optional<KnownSizes> known = sizes.of(servers);
+        KnownPaths connected = paths.known(tables);
         for (ServerRow row : servers) {
             Optional.ofNullable(lastReports.get(row.id()))
                     .filter(s -> row.state() == ServerState.ALIVE && s.nonce == row.nonce())
@@ -83,6 +106,10 @@ public final class Reachability {
                     .map(report ->
                             known.map(all -> report.withLoad(report.load().withSizes(all)))
                                     .orElse(report))
+                    .map(report ->
+                            connected.equals(KnownPaths.NONE)
+                                    ? report
+                                    : report.withLoad(report.load().withPaths(connected)))
                     .ifPresent(report -> reports.put(row.id(), report));
         }
         return reports;

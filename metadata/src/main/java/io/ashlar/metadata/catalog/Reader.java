@@ -9,6 +9,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.balance.BalanceStatus;
 import io.ashlar.metadata.catalog.health.Health;
+import io.ashlar.metadata.catalog.health.HostHealth;
 import io.ashlar.metadata.catalog.query.CoordinatorWork;
 import io.ashlar.metadata.catalog.query.DrillLists;
 import io.ashlar.metadata.catalog.query.JobLists;
@@ -88,6 +89,8 @@ public final class Reader {
             case Query.ListSnapshots q -> SnapshotLists.answer(tables, q);
             case Query.ListSubsystems q -> SubsystemLists.answer(tables, q);
             case Query.ListPublished q -> SubsystemLists.answer(tables, q);
+            case Query.ListHostPaths q -> new HostHealth(tables, group.view()).of(q);
+            case Query.ShowServerPaths q -> new HostHealth(tables, group.view()).of(q);
             case Query.AwaitSnapshots q -> SnapshotGroups.answer(tables, q.group());
             case Query.ListTokens() ->
                     TokenRule.answer(tables, tables.tokens().rows(), group.clockMillis());
@@ -108,7 +111,8 @@ public final class Reader {
             case Query.ShowSpace q -> ServerSpace.answer(tables, group.view(), q.server());
             case Query.ShowUsage q -> UsageLists.answer(tables, group.view(), q);
             case Query.ShowVolumeUsage q -> UsageLists.answer(tables, group.view(), q);
-            case Query.ReportSizes _ -> new Answer.Done(); // the caller records it
+            case Query.ReportSizes _, Query.ReportPaths _ ->
+                    new Answer.Done(); // the caller records it
             case Query.ShowMaintenance q ->
                     MaintenanceProgress.answer(tables, group.view(), q.server());
             case Query.ListMirrors q -> MirrorLists.answer(tables, q);

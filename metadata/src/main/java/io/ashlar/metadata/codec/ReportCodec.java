@@ -163,7 +163,8 @@ final class ReportCodec {
                         .toList(),
                 p.hasDeviceChecks()
                         ? Optional.of(RecordMapper.decode(p.getDeviceChecks(), DeviceChecks.class))
-                        : Optional.empty());
+                        : Optional.empty(),
+                Optional.empty());
     }
 
     private static ServerReport.VolumeUse decode(Requests.VolumeUse p) {

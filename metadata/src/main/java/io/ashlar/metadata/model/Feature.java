@@ -68,7 +68,9 @@ public enum Feature {
     /** Restore drills of backup schedules. */
     RESTORE_DRILLS(11, 0),
     /** Selectors, which give schedules to the volumes with certain labels. */
-    SELECTORS(11, 0);
+    SELECTORS(11, 0),
+    /** Reports of the paths that NVMe hosts have connected. */
+    HOST_PATHS(1, 7);
 
     private final int peerLevel;
     private final int serverLevel;

@@ -108,6 +108,15 @@ public record Problem(String kind, String subject, String message) {
     /** At its recent rate, a device is full within a week. The subject is {@code server:path}. */
     @Internal public static final String DEVICE_FILLING = "device-filling";
 
+    /** An NVMe host lacks paths to live servers. The subject is its NQN. */
+    @Internal public static final String HOST_PATHS = "host-paths";
+
+    /** An NVMe host has a secret, but is connected without it. The subject is its NQN. */
+    @Internal public static final String HOST_UNAUTHENTICATED = "host-unauthenticated";
+
+    /** A draining server has the last path of an NVMe host. */
+    @Internal public static final String LAST_PATH = "last-path";
+
     /** Whether this kind warns of a later outage, while nothing is wrong yet. */
     @Internal
     public static boolean isAdvanceWarning(String kind) {

@@ -24,6 +24,8 @@ import java.util.function.Consumer;
  *     size reports
  * @param growth the rate at which each of its devices fills, where it is known
  * @param deviceChecks which of its mirrors a takeover can use; empty if it runs an earlier version
+ * @param paths the connections of NVMe hosts to all servers. It is never sent: the leader adds it
+ *     from the servers' path reports
  */
 @Internal
 public record ServerLoad(
@@ -36,7 +38,8 @@ public record ServerLoad(
         List<StalledCopy> stalled,
         Optional<KnownSizes> sizes,
         List<DeviceGrowth> growth,
-        Optional<DeviceChecks> deviceChecks) {
+        Optional<DeviceChecks> deviceChecks,
+        Optional<KnownPaths> paths) {
 
     /** The maximum number of mirrors in a report, which bounds the size of a heartbeat. */
     public static final int MAX_MIRRORS = 256;
@@ -86,6 +89,7 @@ public record ServerLoad(
                 List.of(),
                 Optional.empty(),
                 List.of(),
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -139,6 +143,11 @@ public record ServerLoad(
         return copy(load -> load.deviceChecks = Optional.of(next));
     }
 
+    /** Returns a copy with these paths. */
+    public ServerLoad withPaths(KnownPaths next) {
+        return copy(load -> load.paths = Optional.of(next));
+    }
+
     private ServerLoad copy(Consumer<Draft> change) {
         Draft load = new Draft(this);
         change.accept(load);
@@ -152,7 +161,8 @@ public record ServerLoad(
                 load.stalled,
                 load.sizes,
                 load.growth,
-                load.deviceChecks);
+                load.deviceChecks,
+                load.paths);
     }
 
     /** The components that a copy can change. */
@@ -167,6 +177,7 @@ public record ServerLoad(
         Optional<KnownSizes> sizes;
         List<DeviceGrowth> growth;
         Optional<DeviceChecks> deviceChecks;
+        Optional<KnownPaths> paths;
 
         Draft(ServerLoad load) {
             devices = load.devices;
@@ -179,6 +190,7 @@ public record ServerLoad(
             sizes = load.sizes;
             growth = load.growth;
             deviceChecks = load.deviceChecks;
+            paths = load.paths;
         }
     }
 }

@@ -288,6 +288,11 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     }
 
     @Override
+    public Answer heard(Query.ReportPaths paths) {
+        return reachability.heard(paths);
+    }
+
+    @Override
     public void wanted(Answer.Handover handover) {
         // Do not take this object's lock here. It must be taken before the tables' lock, which the
         // caller may already hold.
@@ -509,6 +514,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
                 .named()
                 .forEach((address, name) ->
                         known.put(name, address.equals(here) ? Event.LEVEL : levels.of(address)));
+        reachability.pollPaths(view, now);
         Map<ServerId, ServerReport> reports = copies.addTo(reachability.reports(view));
         return new Observed(
                 reports,

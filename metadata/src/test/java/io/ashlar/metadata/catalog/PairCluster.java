@@ -18,6 +18,9 @@ import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.HostSubsystem;
+import io.ashlar.metadata.model.KnownPaths;
+import io.ashlar.metadata.model.NvmeConnection;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.Role;
@@ -44,6 +47,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /**
  * The cluster of {@link PairsTest}: the tables, a leader with all its periodic tasks, and the
@@ -298,7 +302,24 @@ final class PairCluster {
                                 server.id(), coordinates ? workers.demand() : SpaceDemand.NONE));
             }
         }
+        KnownPaths paths =
+                new KnownPaths(
+                        next.keySet().stream()
+                                .collect(Collectors.toMap(id -> id, this::connections)),
+                        Map.of(),
+                        Set.of());
+        next.replaceAll((_, report) -> report.withLoad(report.load().withPaths(paths)));
         reports = Map.copyOf(next);
+    }
+
+    /** Each published host has a path to every live server. */
+    private Map<HostSubsystem, NvmeConnection> connections(ServerId server) {
+        Map<HostSubsystem, NvmeConnection> all = new HashMap<>();
+        if (!stopped.contains(server)) {
+            tables.published()
+                    .scan((key, _) -> all.put(key, new NvmeConnection(key, true, false, false)));
+        }
+        return all;
     }
 
     /** Frees space, adds a server, and ends every outage and drain except those of server 2. */

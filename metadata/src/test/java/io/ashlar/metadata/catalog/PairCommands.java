@@ -285,6 +285,8 @@ final class PairCommands {
                 new Command.ExitMaintenance(server),
                 new Command.ExpireMaintenance(server, cluster.millis),
                 new Command.RemoveServer(server),
+                new Command.ForceRemoveServer(server),
+                new Command.ForceDrainServer(server),
                 new Command.RemoveDevice(server, device));
         for (boolean draining : BOTH) {
             add(

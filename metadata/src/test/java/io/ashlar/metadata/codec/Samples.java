@@ -51,6 +51,7 @@ import io.ashlar.metadata.model.FlushedPosition;
 import io.ashlar.metadata.model.Hold;
 import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.HostPaths;
 import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.JobRow;
@@ -68,11 +69,13 @@ import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.NewsRange;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.NumberedSubsystems;
+import io.ashlar.metadata.model.NvmeConnection;
 import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.OperationAttempt;
 import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.OverrideRecord;
+import io.ashlar.metadata.model.PathCondition;
 import io.ashlar.metadata.model.PrefixUsage;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.Publications;
@@ -707,7 +710,9 @@ public final class Samples {
                         ScheduleSettings.ofSnapshots(new Recurrence(new Period(3600), 60), 24)),
                 new Command.RemoveSelector(320),
                 new Command.ApplySelectors(),
-                new Command.PublishToHost("db", "nqn.host", true, true, true));
+                new Command.PublishToHost("db", "nqn.host", true, true, true),
+                new Command.ForceDrainServer(SERVER),
+                new Command.ForceRemoveServer(SERVER));
     }
 
     private static final ServerReport REPORT =
@@ -848,7 +853,25 @@ public final class Samples {
                 new Ask.Of(new Query.ListDrills(List.of(310L))),
                 new Ask.Of(new Query.NextDrill(7)),
                 new Ask.Of(new Query.ListSelectors(true)),
-                new Ask.Of(new Query.ListScheduleProblems("db")));
+                new Ask.Of(new Query.ListScheduleProblems("db")),
+                new Ask.Of(
+                        new Query.ReportPaths(
+                                SERVER,
+                                -7,
+                                2,
+                                List.of(
+                                        new NvmeConnection(
+                                                new HostSubsystem(
+                                                        "nqn.host", VOLUME, Optional.empty()),
+                                                true,
+                                                true,
+                                                true)),
+                                List.of(
+                                        new HostSubsystem(
+                                                "nqn.host", VOLUME, Optional.of(SNAPSHOT))),
+                                true)),
+                new Ask.Of(new Query.ListHostPaths(VOLUME)),
+                new Ask.Of(new Query.ShowServerPaths(SERVER)));
     }
 
     static List<Reply> replies() {
@@ -1261,7 +1284,24 @@ public final class Samples {
                                 List.of(
                                         new TableRow.Selector(SELECTOR),
                                         new TableRow.Selected(SELECTED)),
-                                true)));
+                                true)),
+                new Reply.Answered(
+                        new Answer.HostPathList(
+                                List.of(
+                                        new HostPaths(
+                                                "db",
+                                                "nqn.host",
+                                                HostPaths.State.DEGRADED,
+                                                List.of(
+                                                        new PathCondition(
+                                                                SERVER,
+                                                                NVME.address(),
+                                                                true,
+                                                                PathCondition.State.LIVE,
+                                                                true,
+                                                                true)))))),
+                new Reply.Answered(
+                        new Answer.ServerPaths(true, List.of("no path"), List.of(SERVER))));
     }
 
     /** Puts one row into every table. */

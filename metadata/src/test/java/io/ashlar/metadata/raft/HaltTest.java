@@ -55,6 +55,11 @@ class HaltTest {
 
     private record Follower() implements Leadership {
         @Override
+        public Answer heard(Query.ReportPaths paths) {
+            return new Answer.Done();
+        }
+
+        @Override
         public Answer heard(Query.ReportSizes sizes) {
             return new Answer.Done();
         }

@@ -7,6 +7,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.KnownPaths;
 import io.ashlar.metadata.model.MaintenanceWindow.Check;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ServerRow;
@@ -17,10 +18,13 @@ import io.ashlar.metadata.raft.Strength;
 import io.ashlar.ops.report.MaintenanceReport;
 import io.ashlar.ops.report.Warning;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Takes a server into maintenance mode before a reboot, and out of it afterwards. Each operation
@@ -30,6 +34,12 @@ public final class ServerMaintenance {
 
     /** The most volumes that a message names. */
     private static final int MAX_NAMED = 10;
+
+    /** The kind of the warning that a last path cannot be ruled out. */
+    private static final String PATHS_UNKNOWN = "host-paths-unknown";
+
+    /** The longest wait for NVMe hosts. The leader stops expecting them before it is over. */
+    private static final Duration RECONNECT_TIMEOUT = KnownPaths.GRACE_PERIOD.multipliedBy(2);
 
     /** How long to wait for the metadata peers' states. Only a frozen peer uses all of it. */
     private static final long PEER_TIMEOUT_SECONDS = 5;
@@ -88,7 +98,73 @@ public final class ServerMaintenance {
                     "server '%1$s' is in maintenance mode, but cannot be stopped yet: %2$s; repeat the command, or cancel with 'ashlar server maintenance exit %1$s'"
                             .formatted(server, obstacle));
         }
-        return MaintenanceReport.of(status, warnings);
+        return MaintenanceReport.of(
+                status,
+                Stream.concat(warnings.stream(), unknownPaths(status.server()).stream()).toList());
+    }
+
+    /** An earlier version reports no paths, and its upgrade must be possible nevertheless. */
+    private Optional<Warning> unknownPaths(ServerRow row) {
+        if (row.nvme().isEmpty()) {
+            return Optional.empty();
+        }
+        String outdated =
+                paths().map(known ->
+                                known.unchecked().stream()
+                                        .map(ServerId::name)
+                                        .collect(Collectors.joining(", ")))
+                        .orElse("the metadata leader");
+        return outdated.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        new Warning(
+                                PATHS_UNKNOWN,
+                                server.name(),
+                                "server '%s' may have the last path of an NVMe host, which an earlier version on %s does not report: check with 'nvme list-subsys' on the hosts before you stop it"
+                                        .formatted(server, outdated)));
+    }
+
+    /**
+     * Waits for the NVMe hosts to reconnect, so that the next server is not refused. A host that
+     * does not come is only a warning: the next server is refused if it has that host's last path.
+     */
+    private List<Warning> awaitHosts(ServerRow row) {
+        if (row.nvme().isEmpty()) {
+            return List.of();
+        }
+        Polling reconnect = new Polling();
+        Optional<Answer.ServerPaths> paths = paths();
+        while (paths.filter(Answer.ServerPaths::connecting).isPresent()
+                && !polling.exceeds(timeout)
+                && !reconnect.exceeds(RECONNECT_TIMEOUT)) {
+            reconnect.pause();
+            paths = paths();
+        }
+        List<String> messages = new ArrayList<>();
+        paths.ifPresent(known -> messages.addAll(known.missing()));
+        if (paths.filter(Answer.ServerPaths::connecting).isPresent()) {
+            messages.add(
+                    "not all NVMe hosts have connected to server '%s' yet: see 'ashlar status' in a minute"
+                            .formatted(server));
+        }
+        return messages.stream()
+                .map(message -> new Warning(Problem.HOST_PATHS, server.name(), message))
+                .toList();
+    }
+
+    /** Empty if the leader runs an earlier version. */
+    private Optional<Answer.ServerPaths> paths() {
+        try {
+            return Optional.of(
+                    Answers.retryWhileUnavailable(() ->
+                            metadata.ask(
+                                    new Query.ShowServerPaths(server), Answer.ServerPaths.class)));
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.WRONG_VERSION) {
+                throw e;
+            }
+            return Optional.empty();
+        }
     }
 
     /**
@@ -129,7 +205,8 @@ public final class ServerMaintenance {
 
     /**
      * Waits for the server to return, ends maintenance mode, and waits until its mirrors are in
-     * sync. Ending the mode any earlier would start the repair of a server that is still booting.
+     * sync and its NVMe hosts have reconnected. Ending the mode any earlier would start the repair
+     * of a server that is still booting.
      */
     public MaintenanceReport exit() {
         Answer.MaintenanceStatus status = await(ServerMaintenance::alive);
@@ -150,7 +227,7 @@ public final class ServerMaintenance {
         if (!status.resyncing().isEmpty()) {
             throw notInSync("it is still resyncing " + names(status.resyncing()));
         }
-        return MaintenanceReport.of(status, List.of());
+        return MaintenanceReport.of(status, awaitHosts(status.server()));
     }
 
     /** Throws if a resync that it waits for cannot finish. */

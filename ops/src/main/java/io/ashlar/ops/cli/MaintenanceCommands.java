@@ -28,7 +28,7 @@ final class MaintenanceCommands {
             name = "enter",
             description = {
                 "Puts a server into maintenance mode, and returns when it can be stopped.",
-                "The server hands its leases over and gets no new mirrors, and its mirrors are not rebuilt while it is down. The command is refused if a volume would lose its last spare copy or fall below its --min-copies. Repeat it to extend the time."
+                "The server hands its leases over and gets no new mirrors, and its mirrors are not rebuilt while it is down. The command is refused if a volume would lose its last spare copy or fall below its --min-copies, or if an NVMe host would lose its last path. Repeat it to extend the time."
             })
     void enter(
             @Parameters(paramLabel = "NAME") String server,
@@ -72,7 +72,7 @@ final class MaintenanceCommands {
     @Command(
             name = "exit",
             description =
-                    "Waits for a server to return, ends its maintenance mode, and waits until its mirrors are in sync.")
+                    "Waits for a server to return, ends its maintenance mode, and waits until its mirrors are in sync and its NVMe hosts have reconnected.")
     void exit(
             @Parameters(paramLabel = "NAME") String server,
             @Option(

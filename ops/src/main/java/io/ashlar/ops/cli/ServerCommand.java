@@ -17,10 +17,10 @@ import io.ashlar.dataplane.server.ServerConfig.OneDevice;
 import io.ashlar.dataplane.server.ServerSizing;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.DrainServer;
-import io.ashlar.metadata.api.Command.RemoveServer;
 import io.ashlar.metadata.api.Query.ListServers;
 import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.ops.action.ServerRetirement;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.daemon.CertificateReporter;
 import io.ashlar.ops.daemon.DeviceOption;
@@ -35,6 +35,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -353,8 +354,14 @@ final class ServerCommand implements Runnable {
             description =
                     "Moves all of a server's mirrors to other servers. 'server list' "
                             + "shows how many remain.")
-    void drain(@Parameters(paramLabel = "NAME") String server) {
-        session.submit(new DrainServer(new ServerId(server), true), Answer.Done.class);
+    void drain(
+            @Parameters(paramLabel = "NAME") String server,
+            @Option(
+                            names = "--force",
+                            description =
+                                    "Drains the server even if it has the last path of an NVMe host.")
+                    boolean force) {
+        new ServerRetirement(session, new ServerId(server)).drain(force);
         session.print(DoneReport.of("draining", server, stuck(server)));
     }
 
@@ -365,7 +372,8 @@ final class ServerCommand implements Runnable {
     private List<Problem> stuck(String server) {
         try {
             return servers().problems().stream()
-                    .filter(problem -> problem.kind().equals(Problem.STUCK))
+                    .filter(problem ->
+                            Set.of(Problem.STUCK, Problem.LAST_PATH).contains(problem.kind()))
                     .filter(problem -> problem.subject().equals(server))
                     .toList();
         } catch (StorageException e) {
@@ -382,8 +390,14 @@ final class ServerCommand implements Runnable {
             description =
                     "Removes a permanently stopped server from the cluster. It must "
                             + "hold no mirrors.")
-    void remove(@Parameters(paramLabel = "NAME") String server) {
-        session.submit(new RemoveServer(new ServerId(server)), Answer.Done.class);
+    void remove(
+            @Parameters(paramLabel = "NAME") String server,
+            @Option(
+                            names = "--force",
+                            description =
+                                    "Removes the server even if it had the last path of an NVMe host.")
+                    boolean force) {
+        new ServerRetirement(session, new ServerId(server)).remove(force);
         session.print(new DoneReport("removed", server));
     }
 

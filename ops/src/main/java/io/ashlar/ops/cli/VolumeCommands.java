@@ -14,6 +14,7 @@ import io.ashlar.metadata.api.Query.ReadVolume;
 import io.ashlar.metadata.api.Query.ShowVolume;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.api.VolumeSelection;
+import io.ashlar.metadata.model.HostPaths;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
@@ -44,8 +45,10 @@ import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cli.session.Terminal;
 import io.ashlar.ops.cli.session.Warnings;
 import io.ashlar.ops.csi.Driver;
+import io.ashlar.ops.explain.Conditions;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.FlattenReport;
+import io.ashlar.ops.report.HostPathsReport;
 import io.ashlar.ops.report.JsonPages;
 import io.ashlar.ops.report.LabelsReport;
 import io.ashlar.ops.report.OverrideReport;
@@ -232,7 +235,8 @@ final class VolumeCommands {
 
     @Command(
             name = "show",
-            description = "Shows a volume's extents and mirrors, and which mirrors are in sync.")
+            description =
+                    "Shows a volume's extents and mirrors, which mirrors are in sync, and the paths of its NVMe hosts.")
     void show(
             @Parameters(paramLabel = "NAME") String name,
             @Option(
@@ -248,11 +252,16 @@ final class VolumeCommands {
                                     .withBackups(metadata)
                                     .withEnforcement(metadata)
                                     .withHosts(view, metadata);
+                    List<HostPaths> paths = Conditions.ofHosts(metadata::ask, view);
                     return SpaceQueries.appendTo(
-                            view.volume()
-                                    .origin()
-                                    .map(origin -> report.ofClone(name(metadata, origin)))
-                                    .orElse(report),
+                            new HostPathsReport.Appended(
+                                    view.volume()
+                                            .origin()
+                                            .map(origin -> report.ofClone(name(metadata, origin)))
+                                            .orElse(report),
+                                    report.nvme().stream()
+                                            .map(host -> HostPathsReport.of(host, paths))
+                                            .toList()),
                             metadata,
                             view.volume().id());
                 }));

@@ -9,6 +9,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumePages;
+import io.ashlar.metadata.model.HostPaths;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeCondition;
@@ -60,6 +61,18 @@ public final class Conditions {
     /** Returns the condition of one volume. */
     public static Optional<VolumeCondition> of(MetadataClient metadata, VolumeId volume) {
         return Optional.ofNullable(of(metadata, List.of(volume)).get(volume));
+    }
+
+    /**
+     * Returns the paths of a volume's NVMe hosts. {@code group} may return or throw a rejection.
+     */
+    public static List<HostPaths> ofHosts(Function<Query, Answer> group, VolumeView view) {
+        if (!NvmeDiagnosis.isPublished(view)) {
+            return List.of();
+        }
+        return ask(group, new Query.ListHostPaths(view.volume().id()), Answer.HostPathList.class)
+                .map(Answer.HostPathList::hosts)
+                .orElse(List.of());
     }
 
     /** Returns the live servers whose state is unknown, because the leader has no report. */

@@ -16,10 +16,7 @@ final class NvmeDiagnosis {
     private final List<ServerRow> down;
 
     NvmeDiagnosis(VolumeView view, ClusterTables cluster) {
-        published =
-                !view.volume().publications().hosts().isEmpty()
-                        || view.namedSnapshots().stream()
-                                .anyMatch(row -> !row.publications().hosts().isEmpty());
+        published = isPublished(view);
         List<NvmePort> paths =
                 published ? NvmePaths.of(view, cluster.servers().values()) : List.of();
         List<ServerRow> servers =
@@ -28,6 +25,12 @@ final class NvmeDiagnosis {
                         .toList();
         up = servers.stream().filter(row -> cluster.alive(row.id())).toList();
         down = servers.stream().filter(row -> !cluster.alive(row.id())).toList();
+    }
+
+    static boolean isPublished(VolumeView view) {
+        return !view.volume().publications().hosts().isEmpty()
+                || view.namedSnapshots().stream()
+                        .anyMatch(row -> !row.publications().hosts().isEmpty());
     }
 
     /** Empty if no host has a publication, or all paths are up. */
@@ -66,7 +69,7 @@ final class NvmeDiagnosis {
 
     /** A sentence that names the paths that are up; empty if there are none. */
     String outlook() {
-        return up.isEmpty() ? "" : "NVMe hosts reach it at " + addresses(up) + ".";
+        return up.isEmpty() ? "" : "NVMe hosts can reach it at " + addresses(up) + ".";
     }
 
     private static String addresses(List<ServerRow> servers) {

@@ -30,12 +30,20 @@ final class ProblemFindings {
     /** The kinds whose subject is a server. */
     private static final Map<String, Urgency> OF_SERVERS =
             Map.of(
-                    Problem.UNREACHABLE, Urgency.DEGRADED,
-                    Problem.DEVICE_HUNG, Urgency.AT_RISK,
-                    Problem.KEY_MISSING, Urgency.AT_RISK,
-                    Problem.STUCK, Urgency.NOTICE,
-                    Problem.MAINTENANCE, Urgency.NOTICE,
-                    Problem.MAINTENANCE_EXPIRED, Urgency.NOTICE);
+                    Problem.UNREACHABLE,
+                    Urgency.DEGRADED,
+                    Problem.DEVICE_HUNG,
+                    Urgency.AT_RISK,
+                    Problem.KEY_MISSING,
+                    Urgency.AT_RISK,
+                    Problem.LAST_PATH,
+                    Urgency.AT_RISK,
+                    Problem.STUCK,
+                    Urgency.NOTICE,
+                    Problem.MAINTENANCE,
+                    Urgency.NOTICE,
+                    Problem.MAINTENANCE_EXPIRED,
+                    Urgency.NOTICE);
 
     /** The other kinds that are more urgent than a notice. */
     private static final Map<String, Urgency> URGENT =
@@ -47,6 +55,10 @@ final class ProblemFindings {
                     Problem.COPY_STALLED,
                     Urgency.DEGRADED,
                     Problem.CERTIFICATE_EXPIRED,
+                    Urgency.AT_RISK,
+                    Problem.HOST_PATHS,
+                    Urgency.DEGRADED,
+                    Problem.HOST_UNAUTHENTICATED,
                     Urgency.AT_RISK,
                     Problem.PEER_DOWN,
                     Urgency.DEGRADED);

@@ -4,6 +4,7 @@ import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.HostPaths;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeReference;
@@ -12,6 +13,7 @@ import io.ashlar.ops.action.Answers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Diagnoses a volume, and reports each cause once. */
@@ -21,7 +23,7 @@ public final class VolumeDiagnosis {
 
     /** Explains a volume's problems and the effect of one more failure, from its in-sync sets. */
     public static Explanation of(VolumeView view, ClusterTables cluster) {
-        return explain(view, MirrorEstimate.of(view, cluster), cluster, "");
+        return explain(view, MirrorEstimate.of(view, cluster), cluster, List.of(), "");
     }
 
     /** Explains a volume's problems and the failures that it would survive. */
@@ -29,12 +31,19 @@ public final class VolumeDiagnosis {
     public static Explanation ask(MetadataClient metadata, VolumeView view, ClusterTables tables) {
         ClusterTables cluster = withScheduleProblems(metadata, VolumeReference.of(view), tables);
         return Conditions.of(metadata, view.volume().id())
-                .map(condition -> explain(view, condition, cluster, ""))
+                .map(condition ->
+                        explain(
+                                view,
+                                condition,
+                                cluster,
+                                Conditions.ofHosts(metadata::ask, view),
+                                ""))
                 .orElseGet(() ->
                         explain(
                                 view,
                                 MirrorEstimate.of(view, cluster),
                                 cluster,
+                                List.of(),
                                 " This counts only mirrors, because the metadata leader runs an earlier version."));
     }
 
@@ -56,7 +65,11 @@ public final class VolumeDiagnosis {
     }
 
     private static Explanation explain(
-            VolumeView view, VolumeCondition condition, ClusterTables cluster, String caveat) {
+            VolumeView view,
+            VolumeCondition condition,
+            ClusterTables cluster,
+            List<HostPaths> paths,
+            String caveat) {
         String name = VolumeReference.of(view);
         NvmeDiagnosis nvme = new NvmeDiagnosis(view, cluster);
         List<Finding> findings =
@@ -65,11 +78,17 @@ public final class VolumeDiagnosis {
         SpaceDiagnosis.of(cluster.problems(), name).ifPresent(findings::add);
         findings.addAll(BackupDiagnosis.of(cluster.problems(), name));
         nvme.finding().ifPresent(findings::add);
+        HostDiagnosis hosts = new HostDiagnosis(paths);
+        findings.addAll(hosts.findings());
         RewriteDiagnosis.of(view.volume(), cluster.problems()).ifPresent(findings::add);
         String outlook = Outlook.of(condition, view.volume().policy());
         return Explanation.of(
                 "volume " + name,
                 findings,
-                outlook.isEmpty() ? "" : (outlook + caveat + " " + nvme.outlook()).strip());
+                outlook.isEmpty()
+                        ? ""
+                        : Stream.of(outlook + caveat, hosts.outlook(), nvme.outlook())
+                                .filter(part -> !part.isEmpty())
+                                .collect(Collectors.joining(" ")));
     }
 }

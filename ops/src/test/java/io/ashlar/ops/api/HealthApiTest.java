@@ -9,15 +9,21 @@ import io.ashlar.common.config.CertificateExpiry;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.DeviceChecks;
+import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.HostSubsystem;
+import io.ashlar.metadata.model.KnownPaths;
+import io.ashlar.metadata.model.NvmeConnection;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -111,5 +117,52 @@ class HealthApiTest {
         assertFalse(get("health").get("healthy").asBoolean());
         assertEquals("[\"server-2\"]", get("health").get("serversUnknown").toString());
         assertEquals("unknown", get("volumes/db").at("/condition/writable").asText());
+    }
+
+    @Test
+    void aHostWithOnePathIsShownAndKeepsIt() {
+        for (int number = 1; number <= 3; number++) {
+            api.cluster.submit(
+                    new Command.AdvertiseNvme(
+                            new Holder(new ServerId("server-" + number), number),
+                            Optional.of(new HostPort("127.0.0.1", 4420 + number))));
+        }
+        api.admin.send("POST /v1/volumes/db/publications {'node':'nqn.host'}").expect(201);
+        String paths = "/items/0/nvme/hostPaths";
+        assertEquals("unknown", get("volumes/db/publications").at(paths + "/state").asText());
+        HostSubsystem key =
+                new HostSubsystem(
+                        "nqn.host",
+                        new VolumeId(get("volumes/db").get("id").asLong()),
+                        Optional.empty());
+        for (int poll = 0; poll < 2; poll++) {
+            api.cluster.pass(KnownPaths.GRACE_PERIOD);
+            for (int number = 1; number <= 3; number++) {
+                List<NvmeConnection> connected =
+                        number == 1
+                                ? List.of(new NvmeConnection(key, true, false, false))
+                                : List.of();
+                api.cluster.ask(
+                        new Query.ReportPaths(
+                                new ServerId("server-" + number),
+                                number,
+                                0,
+                                connected,
+                                List.of(),
+                                true));
+            }
+            assertEquals(poll == 0, get("health").get("healthy").asBoolean());
+        }
+        assertEquals("host-paths", get("health").at("/problems/0/kind").asText());
+        assertEquals(
+                List.of("live", "missing", "missing"),
+                get("volumes/db/publications")
+                        .at(paths + "/paths")
+                        .findValuesAsText("state")
+                        .stream()
+                        .sorted()
+                        .toList());
+        api.admin.send("PUT /v1/servers/server-1/drain {'draining':true}").expect(409);
+        api.admin.send("PUT /v1/servers/server-1/drain?force=true {'draining':true}").expect(200);
     }
 }

@@ -49,10 +49,10 @@ class CatalogCommandsTest {
             rewrite finish: StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot
             rewrite undo: StartRewrite UpdateRewrite EndRewrite DeleteSnapshot DeleteVolume
             hold release: ReleaseHold
-            server drain: DrainServer
+            server drain: DrainServer ForceDrainServer
             server maintenance enter: EnterMaintenance
             server maintenance exit: ExitMaintenance
-            server remove: RemoveServer
+            server remove: RemoveServer ForceRemoveServer
             server undrain: DrainServer
             device drain: DrainDevice
             device remove: RemoveDevice

@@ -67,7 +67,11 @@ class ClusterRemediesTest extends Remedies {
                 missing.add(kind);
             }
         }
-        Stream.of(VolumeRemediesTest.class, ServerRemediesTest.class, ClusterRemediesTest.class)
+        Stream.of(
+                        VolumeRemediesTest.class,
+                        ServerRemediesTest.class,
+                        HostRemediesTest.class,
+                        ClusterRemediesTest.class)
                 .flatMap(tests -> Stream.of(tests.getDeclaredMethods()))
                 .flatMap(test -> Stream.ofNullable(test.getAnnotation(Covers.class)))
                 .flatMap(covers ->

@@ -9,12 +9,15 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceChecks;
 import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.NvmeConnection;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +50,8 @@ final class FakeServer {
     boolean up;
     boolean firewalled;
     boolean nvme;
+    int level = ServerReport.ABILITIES;
+    final Map<HostSubsystem, NvmeConnection> connections = new HashMap<>();
 
     /** Whether it runs a version that reports no device checks. */
     boolean outdated;
@@ -124,7 +129,7 @@ final class FakeServer {
                         space,
                         List.of(),
                         List.of(),
-                        ServerReport.ABILITIES,
+                        level,
                         keys,
                         outdated ? load : load.withDeviceChecks(checks)));
     }

@@ -24,6 +24,7 @@ import io.ashlar.metadata.catalog.Repairs;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MirrorSpace;
@@ -84,6 +85,9 @@ final class FakeSite implements MetadataClient {
     /** Runs after each command of a client. It may throw, which loses the reply. */
     Consumer<Command> afterCommand = _ -> {};
 
+    /** Runs before each query of a client. */
+    Consumer<Query> beforeQuery = _ -> {};
+
     /** Whether the leader runs a version without the queries for health. */
     boolean outdated;
 
@@ -122,6 +126,7 @@ final class FakeSite implements MetadataClient {
             accept(new Command.ExpireServer(server.id, server.nonce));
         }
         server.nonce++;
+        server.connections.clear();
         server.up = true;
         accept(server.registration());
         if (server.nvme) {
@@ -262,6 +267,18 @@ final class FakeSite implements MetadataClient {
         catalog.ask(report);
         heard.heard(heartbeat);
         heard.heard(report);
+        if (server.level >= Feature.HOST_PATHS.serverLevel()) {
+            Query.ReportPaths paths =
+                    new Query.ReportPaths(
+                            server.id,
+                            server.nonce,
+                            0,
+                            List.copyOf(server.connections.values()),
+                            List.of(),
+                            true);
+            catalog.ask(paths);
+            heard.heard(paths);
+        }
     }
 
     private List<LocationRow> mirrorsOn(FakeServer server) {
@@ -271,6 +288,7 @@ final class FakeSite implements MetadataClient {
     }
 
     private GroupState group() {
+        heard.pollPaths(catalog.tables(), Duration.ofMillis(now).toNanos());
         Map<ServerId, ServerReport> reports = heard.reports(catalog.tables());
         Map<String, Integer> levels =
                 peers.stream().collect(Collectors.toMap(peer -> peer, _ -> Event.LEVEL));
@@ -297,8 +315,12 @@ final class FakeSite implements MetadataClient {
 
     @Override
     public synchronized Answer ask(Query query) {
+        beforeQuery.accept(query);
         if (outdated
-                && (query instanceof Query.ShowConditions || query instanceof Query.CountOutages)) {
+                && (query instanceof Query.ShowConditions
+                        || query instanceof Query.CountOutages
+                        || query instanceof Query.ListHostPaths
+                        || query instanceof Query.ShowServerPaths)) {
             return new Answer.Rejected(ErrorCode.WRONG_VERSION, "unknown query");
         }
         return Reader.answer(catalog.tables(), group(), () -> peersDown, query);

@@ -38,6 +38,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -118,6 +119,44 @@ class NvmeIT {
                 paths.forEach(reader -> assertArrayEquals(model, readAll(reader)));
             }
         }
+    }
+
+    @Test
+    void theClusterKnowsThePathsOfAHostAndKeepsItsLastOne() {
+        String subsystem = create("paths");
+        awaitPaths("disconnected", 0);
+        try (Initiator host = new Initiator(options("paths"))) {
+            host.connect(cluster.nvme("server-1"), subsystem);
+            awaitPaths("degraded", 1);
+            for (String refusal :
+                    List.of(
+                            cluster.ashlarFails("server", "maintenance", "enter", "server-1"),
+                            cluster.ashlarFails("server", "drain", "server-1"))) {
+                assertTrue(
+                        refusal.contains("last path of NVMe host " + nqn("paths") + " to 'paths'"),
+                        refusal);
+            }
+            host.connect(cluster.nvme("server-2"), subsystem);
+            host.connect(cluster.nvme("server-3"), subsystem);
+            awaitPaths("healthy", 3);
+            cluster.ashlar("server", "maintenance", "enter", "server-1");
+            cluster.ashlar("server", "maintenance", "exit", "server-1", "--no-wait");
+        }
+        awaitPaths("disconnected", 0);
+    }
+
+    private void awaitPaths(String state, int live) {
+        Await.until(
+                "the host is %s with %d paths".formatted(state, live),
+                LIMIT,
+                () ->
+                        LocalCluster.json(cluster.ashlar("-o", "json", "volume", "show", "paths"))
+                                .at("/hostPaths/0"),
+                host ->
+                        host.get("state").asText().equals(state)
+                                && Collections.frequency(
+                                                host.get("paths").findValuesAsText("state"), "live")
+                                        == live);
     }
 
     private static void changeWithEveryCommand(Controller path, byte[] model) {

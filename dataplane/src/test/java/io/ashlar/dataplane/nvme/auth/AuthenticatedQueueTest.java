@@ -115,8 +115,10 @@ class AuthenticatedQueueTest {
             assertRefusesTheStranger(intruder);
 
             connect(io, 1, controller);
+            assertEquals(List.of(), server.connections());
             authenticate(io);
             assertEquals(0, read(io));
+            assertTrue(server.connections().getFirst().authenticated());
 
             authenticate(admin);
             authenticate(io);

@@ -20,7 +20,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /** The host's side of DH-HMAC-CHAP. It shares only the primes with the code under test. */
-final class ChapHost {
+public final class ChapHost {
 
     static final String NQN = HostPdus.HOST;
     static final int TRANSACTION = 0xBEEF;
@@ -44,7 +44,7 @@ final class ChapHost {
         this.controllerSecret = controllerSecret;
     }
 
-    static String secret(int transform, int length, long seed) {
+    public static String secret(int transform, int length, long seed) {
         byte[] bytes = new byte[length];
         new Random(seed).nextBytes(bytes);
         CRC32 crc = new CRC32();

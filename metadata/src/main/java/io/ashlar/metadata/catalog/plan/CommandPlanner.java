@@ -120,8 +120,10 @@ public final class CommandPlanner {
             case Command.EnterMaintenance c -> MaintenancePlans.enter(tables, leader, c);
             case Command.ExitMaintenance c -> MaintenancePlans.exit(tables, c);
             case Command.ExpireMaintenance c -> MaintenancePlans.expire(tables, c);
-            case Command.DrainServer c -> ServerPlans.drain(tables, c);
-            case Command.RemoveServer c -> RemovalPlans.server(tables, c);
+            case Command.DrainServer c -> ServerPlans.drain(tables, leader, c);
+            case Command.ForceDrainServer c -> ServerPlans.drain(tables, c.server(), true);
+            case Command.RemoveServer c -> RemovalPlans.server(tables, leader, c);
+            case Command.ForceRemoveServer c -> RemovalPlans.server(tables, c.server());
             case Command.SetDeviceClass c -> DeviceClassPlans.set(tables, leader, c);
             case Command.RemoveDevice c -> RemovalPlans.device(tables, c);
             case Command.PlanMirrors c -> MirrorPlans.plan(tables, c);

@@ -154,9 +154,11 @@ record CommandScope(Role role, List<String> names, String text) {
             case Command.RemoveSelector c -> admin("selector " + c.id() + " was removed");
             case Command.ApplySelectors() -> admin("");
             case Command.DrainServer c -> admin(c.server() + drain(c.draining()));
+            case Command.ForceDrainServer c -> admin(c.server() + drain(true));
             case Command.DrainDevice c ->
                     admin(device(tables, c.server(), c.device()) + drain(c.draining()));
             case Command.RemoveServer c -> admin(c.server() + " was removed");
+            case Command.ForceRemoveServer c -> admin(c.server() + " was removed");
             case Command.RemoveDevice c ->
                     admin(device(tables, c.server(), c.device()) + " was removed");
             case Command.SetDeviceClass c ->

@@ -8,6 +8,7 @@ import io.ashlar.metadata.catalog.plan.Decision.Answered;
 import io.ashlar.metadata.catalog.plan.Decision.Proposed;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.KeyHolders;
+import io.ashlar.metadata.catalog.rules.LastPathRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.MaintenanceRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
@@ -50,6 +51,9 @@ final class MaintenancePlans {
                         ErrorCode.CONFLICT,
                         "server '%s' cannot enter maintenance mode: %s"
                                 .formatted(c.server(), risk.get()));
+            }
+            if (c.check() != MaintenanceWindow.Check.NONE) {
+                new LastPathRule(tables, leader, row).check("enter maintenance mode");
             }
         }
         long since = row.inMaintenance() ? row.maintenance().orElseThrow().sinceMillis() : now;

@@ -4,7 +4,10 @@ import static io.ashlar.metadata.catalog.plan.Decision.Proposed;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.LastPathRule;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.catalog.rules.VolumeNames;
@@ -33,26 +36,28 @@ final class RemovalPlans {
 
     private RemovalPlans() {}
 
-    static Decision server(TablesView tables, Command.RemoveServer c) {
-        ServerRow row =
-                tables.servers()
-                        .get(c.server())
-                        .orElseThrow(() ->
-                                new Refusal(ErrorCode.NOT_FOUND, "no server '" + c.server() + "'"));
+    static Decision server(TablesView tables, LeaderView leader, Command.RemoveServer c) {
+        Decision removal = server(tables, c.server());
+        new LastPathRule(tables, leader, ServerPlans.server(tables, c.server())).checkRemoval();
+        return removal;
+    }
+
+    static Decision server(TablesView tables, ServerId server) {
+        ServerRow row = ServerPlans.server(tables, server);
         if (row.state() == ServerState.ALIVE) {
             throw new Refusal(
                     ErrorCode.IN_USE,
                     "server '%s' is alive: drain it, stop it, and remove it then"
-                            .formatted(c.server()));
+                            .formatted(server));
         }
         refuseIfNeeded(
                 tables,
-                "server '" + c.server() + "'",
+                "server '" + server + "'",
                 tables.devices().rows().stream()
-                        .filter(device -> device.server().equals(c.server()))
+                        .filter(device -> device.server().equals(server))
                         .map(DeviceRow::id)
                         .collect(Collectors.toSet()));
-        return new Proposed(new Event.ServerRemoved(c.server(), row.nonce()));
+        return new Proposed(new Event.ServerRemoved(server, row.nonce()));
     }
 
     static Decision device(TablesView tables, Command.RemoveDevice c) {

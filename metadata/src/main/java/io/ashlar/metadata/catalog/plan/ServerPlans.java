@@ -9,6 +9,7 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.LastPathRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.NvmeSlots;
 import io.ashlar.metadata.catalog.rules.Refusal;
@@ -199,11 +200,18 @@ final class ServerPlans {
                 .orElseThrow(() -> new Refusal(ErrorCode.NOT_FOUND, "no server '" + server + "'"));
     }
 
-    static Decision drain(TablesView tables, Command.DrainServer c) {
+    static Decision drain(TablesView tables, LeaderView leader, Command.DrainServer c) {
         ServerRow row = server(tables, c.server());
-        return row.draining() == c.draining()
+        if (c.draining() && !row.draining()) {
+            new LastPathRule(tables, leader, row).check("be drained");
+        }
+        return drain(tables, c.server(), c.draining());
+    }
+
+    static Decision drain(TablesView tables, ServerId server, boolean draining) {
+        return server(tables, server).draining() == draining
                 ? new Answered(new Answer.Done())
-                : new Proposed(new Event.ServerDraining(c.server(), c.draining()));
+                : new Proposed(new Event.ServerDraining(server, draining));
     }
 
     static Decision expire(TablesView tables, Command.ExpireServer c) {

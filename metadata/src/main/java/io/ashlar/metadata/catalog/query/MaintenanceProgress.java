@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog.query;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.catalog.rules.LastPathRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.MaintenanceRule;
 import io.ashlar.metadata.catalog.rules.Views;
@@ -10,6 +11,7 @@ import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.MaintenanceWindow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
@@ -55,7 +57,10 @@ public final class MaintenanceProgress {
                 row,
                 row.maintenance()
                         .filter(window -> !window.expired())
-                        .flatMap(window -> rule.risk(window.check()))
+                        .filter(window -> window.check() != MaintenanceWindow.Check.NONE)
+                        .flatMap(window ->
+                                rule.risk(window.check())
+                                        .or(() -> new LastPathRule(tables, leader, row).risk()))
                         .orElse(""),
                 rule.leases().stream()
                         .filter(rule::canHandOver)

@@ -4,6 +4,7 @@ import io.ashlar.common.config.ShellWord;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.catalog.health.HostHealth;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.CopyTargets;
 import io.ashlar.metadata.catalog.rules.CopyTargets.Choice;
@@ -128,6 +129,7 @@ public final class Problems {
         problems.addAll(TokenExpiry.find(tables, leader.clockMillis()));
         problems.addAll(FillingDevices.find(tables, leader));
         problems.addAll(SpareCapacity.find(tables, leader));
+        problems.addAll(new HostHealth(tables, leader).problems());
         return problems;
     }
 

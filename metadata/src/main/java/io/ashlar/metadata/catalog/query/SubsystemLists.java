@@ -2,10 +2,10 @@ package io.ashlar.metadata.catalog.query;
 
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.PublicationNqn;
-import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.rules.PathStates;
 import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.NvmePaths;
@@ -18,7 +18,6 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Lists what is published to an NVMe host. It reads only that host's volumes. */
 public final class SubsystemLists {
@@ -56,7 +55,7 @@ public final class SubsystemLists {
             subsystems.add(
                     new PublishedSubsystem(
                             nqn(cluster, volume, key),
-                            NvmePaths.of(key.volume(), placed(tables, volume), servers),
+                            PathStates.listed(tables, volume, servers),
                             RequiredAuthentication.of(publications(tables, volume, key), host)));
         }
         return subsystems;
@@ -78,11 +77,5 @@ public final class SubsystemLists {
         return key.snapshot().isPresent()
                 ? PublicationNqn.of(base)
                 : NumberedSubsystems.nqn(base, volume.publications().of(key.host()).orElseThrow());
-    }
-
-    private static Stream<ServerId> placed(TablesView tables, VolumeRow volume) {
-        return volume.extents().stream()
-                .flatMap(extent -> tables.extents().get(extent).orElseThrow().mirrors().stream())
-                .map(mirror -> tables.locations().get(mirror).orElseThrow().server());
     }
 }

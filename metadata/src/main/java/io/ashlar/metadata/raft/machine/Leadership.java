@@ -34,6 +34,11 @@ public interface Leadership {
     /** Records the sizes that a storage server reports, and returns the answer for it. */
     Answer heard(Query.ReportSizes sizes);
 
+    /**
+     * Records the NVMe connections that a storage server reports, and returns the answer for it.
+     */
+    Answer heard(Query.ReportPaths paths);
+
     /** Records a backup runner's heartbeat. */
     void heard(Query.RunnerHeartbeat heartbeat);
 

@@ -59,6 +59,8 @@ final class ListQueries implements AutoCloseable {
                 || (query instanceof Query.ListOperations list && list.id().isEmpty())
                 || query instanceof Query.ListSubsystems
                 || query instanceof Query.ListPublished
+                || query instanceof Query.ListHostPaths
+                || query instanceof Query.ShowServerPaths
                 || query instanceof Query.ShowBalance
                 || query instanceof Query.ShowUsage
                 || query instanceof Query.ShowVolumeUsage

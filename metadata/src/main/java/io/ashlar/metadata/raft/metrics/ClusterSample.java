@@ -8,6 +8,7 @@ import io.ashlar.common.metrics.Meaning;
 import io.ashlar.metadata.catalog.GroupState;
 import io.ashlar.metadata.catalog.HealthStatus;
 import io.ashlar.metadata.catalog.health.ClusterHealth;
+import io.ashlar.metadata.catalog.health.HostHealth;
 import io.ashlar.metadata.catalog.rules.MaintenanceRule;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
@@ -49,7 +50,14 @@ record ClusterSample(
         @Meaning("Runners with a session.") int runnersAlive,
         @Meaning("Servers in maintenance mode.") int serversInMaintenance,
         @Meaning("Degraded volumes that lack only mirrors on servers in maintenance mode.")
-                int volumesDegradedByMaintenance) {
+                int volumesDegradedByMaintenance,
+        @Meaning("Paths that NVMe hosts have connected.") int nvmePaths,
+        @Meaning("Paths to live servers that NVMe hosts have lacked for 30 seconds.")
+                int nvmePathsMissing,
+        @Meaning("Paths on which an NVMe host with a secret has not authenticated.")
+                int nvmePathsUnauthenticated,
+        @Meaning("Live servers with an NVMe address whose paths are unknown.")
+                int nvmeServersUnreported) {
 
     static ClusterSample of(TablesView tables, GroupState group) {
         List<ServerRow> servers = tables.servers().rows();
@@ -66,6 +74,7 @@ record ClusterSample(
         tables.unsettled()
                 .scan((id, _) ->
                         tables.extents().get(id).flatMap(ExtentRow::move).ifPresent(moves::add));
+        HostHealth hosts = status.hosts();
         return new ClusterSample(
                 tables.tally().volumes(),
                 health.degraded().size(),
@@ -90,7 +99,11 @@ record ClusterSample(
                 tables.jobs().rows().size(),
                 RunnerRow.processes(tables.runners().rows()).size(),
                 inMaintenance,
-                inMaintenance == 0 ? 0 : degradedByMaintenance(tables, health.degraded()));
+                inMaintenance == 0 ? 0 : degradedByMaintenance(tables, health.degraded()),
+                hosts.connectedPaths(),
+                hosts.missingPaths(),
+                hosts.unauthenticatedPaths(),
+                hosts.unreportedServers());
     }
 
     private static int degradedByMaintenance(TablesView tables, Set<VolumeId> degraded) {

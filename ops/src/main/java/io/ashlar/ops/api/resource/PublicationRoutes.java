@@ -6,6 +6,8 @@ import static io.ashlar.ops.api.route.Access.READ;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.model.HostPaths;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.ops.action.VolumePublication;
 import io.ashlar.ops.api.route.Call;
@@ -13,6 +15,8 @@ import io.ashlar.ops.api.route.Page;
 import io.ashlar.ops.api.route.Parameter;
 import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.report.HostPublicationReport;
+import io.ashlar.ops.explain.Conditions;
+import io.ashlar.ops.report.HostPathsReport;
 import io.ashlar.ops.report.NbdExportReport;
 import io.ashlar.ops.report.NvmeReport;
 import java.util.List;
@@ -41,7 +45,7 @@ final class PublicationRoutes {
     record Publication(
             String node, boolean readOnly, Optional<NvmeTarget> nvme, Optional<NbdTarget> nbd) {
 
-        static Publication of(HostPublicationReport published) {
+        static Publication of(HostPublicationReport published, Optional<HostPathsReport> paths) {
             NvmeReport host = published.target();
             NvmeTarget target =
                     new NvmeTarget(
@@ -49,7 +53,7 @@ final class PublicationRoutes {
                             host.uuid(),
                             host.device(),
                             host.addresses(),
-                            published.requireAuth());
+                            published.requireAuth(), paths);
             return new Publication(
                     host.host(), host.readOnly(), Optional.of(target), Optional.empty());
         }
@@ -69,7 +73,10 @@ final class PublicationRoutes {
             @JsonPropertyDescription("The disk's stable path on a Linux host.") String device,
             @JsonPropertyDescription("The `host:port` of each path, best first.")
                     List<String> addresses,
-            @JsonPropertyDescription("Whether the host must authenticate.") boolean requireAuth) {}
+            @JsonPropertyDescription("Whether the host must authenticate.") boolean requireAuth,
+            @JsonPropertyDescription(
+                            "The paths that the host has. Absent in the answer to a change.")
+                    Optional<HostPathsReport> hostPaths) {}
 
     record NbdTarget(
             @JsonPropertyDescription("The export name, which is different for each publication.")
@@ -118,9 +125,18 @@ final class PublicationRoutes {
 
     private static Page<Publication> list(Call call) {
         VolumePublication target = target(call);
+        List<HostPaths> paths =
+                Conditions.ofHosts(
+                        query -> call.cluster().ask(query, Answer.HostPathList.class),
+                        call.cluster().volumeOrRetained(call.volume()));
         List<Publication> all =
                 Stream.concat(
-                                target.hosts().stream().map(Publication::of),
+                                target.hosts().stream()
+                                        .map(host ->
+                                                Publication.of(
+                                                        host,
+                                                        Optional.of(
+                                                                HostPathsReport.of(host.target(), paths)))),
                                 target.nodes().stream().map(Publication::of))
                         .toList();
         return call.paging().of(all, Publication::node);
@@ -135,7 +151,7 @@ final class PublicationRoutes {
         return Publications.isHost(wanted.node)
                 ? Publication.of(
                         target(call)
-                                .publishToHost(wanted.node, readOnly, shared, wanted.requireAuth))
+                                .publishToHost(wanted.node, readOnly, shared, wanted.requireAuth), Optional.empty())
                 : Publication.of(target(call).publishToNode(wanted.node, readOnly, shared));
     }
 }

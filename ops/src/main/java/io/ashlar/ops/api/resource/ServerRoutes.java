@@ -18,7 +18,9 @@ import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.ops.action.Arguments;
 import io.ashlar.ops.action.DeviceClassChange;
 import io.ashlar.ops.action.ServerMaintenance;
+import io.ashlar.ops.action.ServerRetirement;
 import io.ashlar.ops.api.route.Call;
+import io.ashlar.ops.api.route.Parameter;
 import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.report.ServersReport;
 import io.ashlar.ops.report.ServersReport.Server;
@@ -35,6 +37,9 @@ final class ServerRoutes {
     private static final String DEVICE = SERVER + "/devices/{device}";
     private static final Duration ENTER_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration EXIT_TIMEOUT = Duration.ofHours(1);
+    private static final Parameter FORCE =
+            Parameter.flag(
+                    "force", "Proceeds even if the server has the last path of an NVMe host.");
 
     record Drain(
             @JsonPropertyDescription("True moves all mirrors away; false stops that.")
@@ -90,12 +95,14 @@ final class ServerRoutes {
                                 "removeServer",
                                 CHANGE_CLUSTER,
                                 "Removes a stopped server that holds no mirrors.")
-                        .performs(call -> submit(call, new Command.RemoveServer(server(call)))),
+                        .with(FORCE)
+                        .performs(call -> retirement(call).remove(call.flag(FORCE))),
                 Route.of(
                                 "PUT " + SERVER + "/drain",
                                 "drainServer",
                                 CHANGE_CLUSTER,
                                 "Starts or stops moving all mirrors off a server.")
+                        .with(FORCE)
                         .answers(200, Drain.class, Server.class, ServerRoutes::drain),
                 Route.of(
                                 "POST " + SERVER + "/maintenance/enter",
@@ -158,8 +165,16 @@ final class ServerRoutes {
                                 ErrorCode.NOT_FOUND, "there is no server '" + name + "'"));
     }
 
+    private static ServerRetirement retirement(Call call) {
+        return new ServerRetirement(call.cluster(), server(call));
+    }
+
     private static Server drain(Call call, Drain wanted) {
-        submit(call, new Command.DrainServer(server(call), wanted.draining));
+        if (wanted.draining) {
+            retirement(call).drain(call.flag(FORCE));
+        } else {
+            submit(call, new Command.DrainServer(server(call), false));
+        }
         return show(call);
     }
 
@@ -203,10 +218,11 @@ final class ServerRoutes {
                 job -> {
                     ServerMaintenance maintenance =
                             new ServerMaintenance(job.cluster(), server, EXIT_TIMEOUT);
-                    var _ =
-                            wanted.noWait.orElse(false)
+                    (wanted.noWait.orElse(false)
                                     ? maintenance.exitWithoutWaiting()
-                                    : maintenance.exit();
+                                    : maintenance.exit())
+                            .problems()
+                            .forEach(warning -> job.warn(warning.message()));
                     return JobResult.NONE;
                 });
     }

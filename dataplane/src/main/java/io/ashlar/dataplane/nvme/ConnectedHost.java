@@ -1,0 +1,17 @@
+package io.ashlar.dataplane.nvme;
+
+import io.ashlar.common.id.SubsystemNqn;
+
+/**
+ * A controller whose I/O queue accepts commands.
+ *
+ * @param hostNqn the name that the host gave in Connect
+ * @param accessible whether the volume can be reached through it now
+ * @param needsSecret whether a new connection of this host would have to authenticate
+ */
+public record ConnectedHost(
+        String hostNqn,
+        SubsystemNqn subsystem,
+        boolean accessible,
+        boolean authenticated,
+        boolean needsSecret) {}

@@ -1,0 +1,29 @@
+package io.ashlar.metadata.model;
+
+import io.ashlar.common.api.Internal;
+
+/**
+ * A host's live I/O controller for one subsystem, as its server reports it.
+ *
+ * @param accessible whether the server can serve the volume now
+ * @param authenticated whether the host has proved its identity on it
+ * @param needsSecret whether the server would now require the host to authenticate
+ */
+@Internal
+public record NvmeConnection(
+        HostSubsystem subsystem, boolean accessible, boolean authenticated, boolean needsSecret) {
+
+    /** Whether the host was given a secret after it had connected without one. */
+    public boolean lacksAuthentication() {
+        return needsSecret && !authenticated;
+    }
+
+    /** Combines two controllers that a host has on the same server. They count as one path. */
+    public NvmeConnection and(NvmeConnection other) {
+        return new NvmeConnection(
+                subsystem,
+                accessible || other.accessible,
+                authenticated && other.authenticated,
+                needsSecret || other.needsSecret);
+    }
+}
