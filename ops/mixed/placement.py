@@ -1,7 +1,7 @@
 """Operations and steps that move mirrors and leases: maintenance mode, moves and the balancer."""
 
 from . import checks, operations
-from .cluster import DEVICE_CLASS, SERVERS
+from .cluster import DEVICE_CLASS, PEERS, SERVERS
 from .commands import Json
 from .connection import any_server
 from .content import MIB
@@ -123,6 +123,49 @@ def reboot_in_maintenance(s: Step) -> None:
     world.reserved.clear()
     task.verify(volume)
     operations.delete(task, volume)
+
+
+@step
+def keep_last_path(s: Step) -> None:
+    """The NVMe host has one path, which a new metadata leader protects. With all its paths, the
+    host is back on a rebooted server when that leaves maintenance mode."""
+    world, task = s.world, s.task()
+    volume = next(one for one in world.shared_volumes() if one.subsystem)
+    server = s.rng.choice(SERVERS)
+    world.journal.note(f"  on {server}", show=True)
+    checks.await_redundancy(world)
+
+    def live_paths() -> set[str]:
+        client.flush()  # the host reconnects only while it waits for a reply
+        return {path["server"] for path in _show(task, volume)["hostPaths"][0]["paths"]
+                if path["state"] == "live"}
+
+    def refused(*words: str) -> bool:
+        try:
+            world.commands.attempt("server", *words)
+        except Unavailable as failure:
+            return "last path of NVMe host" in str(failure)
+        raise Violation(f"'server {' '.join(words)}' took the host's last path")
+
+    with world.client(volume, s.rng) as client:
+        client.attach(server)
+        world.threads.require(lambda: live_paths() == {server}, "the one path is not shown", 1)
+        world.cluster.kill(PEERS)
+        world.cluster.heal()
+        world.threads.require(lambda: refused("drain", server), "the drain is not refused", 1)
+        world.threads.require(
+            lambda: refused("maintenance", "enter", server, "--allow-no-spare"),
+            "maintenance mode is not refused", 1)
+        client.attach()
+        world.threads.require(lambda: live_paths() == set(SERVERS), "not all paths are shown", 1)
+        _enter(task, server)
+        world.cluster.stop([server])
+        world.threads.require(lambda: server not in live_paths(), "a dead path is shown", 1)
+        world.cluster.heal()
+        world.threads.require(lambda: live_paths() == set(SERVERS), "the path is not back", 1)
+        warnings = task.command("server", "maintenance", "exit", server)["problems"]
+        if warnings:
+            raise Violation(f"the host has all its paths, but there are warnings: {warnings}")
 
 
 @step

@@ -33,7 +33,7 @@ class MixedFaultsIT {
     void returnsNoWrongByteWhileMirrorsMoveAndServersReboot() {
         run(
                 "mixed-moves",
-                "reboot-in-maintenance,balance-through-kills",
+                "reboot-in-maintenance,keep-last-path,balance-through-kills",
                 "move-mirror,drain-device,set-min-copies,flatten");
     }
 
