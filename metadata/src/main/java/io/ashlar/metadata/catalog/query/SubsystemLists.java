@@ -8,7 +8,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.PathStates;
 import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.NumberedSubsystems;
-import io.ashlar.metadata.model.NvmePaths;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.PublishedSubsystem;
 import io.ashlar.metadata.model.RequiredAuthentication;

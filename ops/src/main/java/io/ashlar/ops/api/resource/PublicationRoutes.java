@@ -14,9 +14,9 @@ import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Page;
 import io.ashlar.ops.api.route.Parameter;
 import io.ashlar.ops.api.route.Route;
-import io.ashlar.ops.report.HostPublicationReport;
 import io.ashlar.ops.explain.Conditions;
 import io.ashlar.ops.report.HostPathsReport;
+import io.ashlar.ops.report.HostPublicationReport;
 import io.ashlar.ops.report.NbdExportReport;
 import io.ashlar.ops.report.NvmeReport;
 import java.util.List;
@@ -53,7 +53,8 @@ final class PublicationRoutes {
                             host.uuid(),
                             host.device(),
                             host.addresses(),
-                            published.requireAuth(), paths);
+                            published.requireAuth(),
+                            paths);
             return new Publication(
                     host.host(), host.readOnly(), Optional.of(target), Optional.empty());
         }
@@ -136,7 +137,8 @@ final class PublicationRoutes {
                                                 Publication.of(
                                                         host,
                                                         Optional.of(
-                                                                HostPathsReport.of(host.target(), paths)))),
+                                                                HostPathsReport.of(
+                                                                        host.target(), paths)))),
                                 target.nodes().stream().map(Publication::of))
                         .toList();
         return call.paging().of(all, Publication::node);
@@ -151,7 +153,8 @@ final class PublicationRoutes {
         return Publications.isHost(wanted.node)
                 ? Publication.of(
                         target(call)
-                                .publishToHost(wanted.node, readOnly, shared, wanted.requireAuth), Optional.empty())
+                                .publishToHost(wanted.node, readOnly, shared, wanted.requireAuth),
+                        Optional.empty())
                 : Publication.of(target(call).publishToNode(wanted.node, readOnly, shared));
     }
 }
