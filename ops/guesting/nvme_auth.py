@@ -97,6 +97,9 @@ def nvme_secret_added(stage: Stage) -> None:
         reset_all(3)
         stage.say("a secret was added, and all paths authenticate")
 
+        until("the leader knows that all paths have authenticated", lambda: all(
+            path.get("authentication") == "authenticated"
+            for path in stage.cluster.volume(volume.name)["hostPaths"][0]["paths"]), LIMIT)
         host.publish(volume.name, "--require-auth", "on")
         host.do("dd if=/dev/zero of=/disk/other bs=4096 count=1 conv=fsync")
         host.do("! dmesg | grep -E 'error recovery|Reconnecting'")

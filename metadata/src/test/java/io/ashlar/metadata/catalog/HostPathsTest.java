@@ -499,6 +499,19 @@ class HostPathsTest {
     }
 
     @Test
+    void authenticationIsRequiredOnlyWhenAllPathsHaveIt() {
+        Command require = new Command.PublishToHost("db", HOST, false, true, true);
+        connect(1, 2);
+        connections.put(1, List.of(new NvmeConnection(key(), true, true, true)));
+        report();
+        assertTrue(plan(require).toString().contains("without authentication"));
+
+        connections.put(2, List.of(new NvmeConnection(key(), true, true, true)));
+        report();
+        assertInstanceOf(Event.VolumePublished.class, event(require));
+    }
+
+    @Test
     void manyPublicationsGiveOneProblemForEachOfTheFirstHosts() {
         VolumeId logs = view(catalog.submit(createVolume("logs", GIB, 3))).volume().id();
         List<NvmeConnection> all = new ArrayList<>();

@@ -49,6 +49,7 @@ import io.ashlar.ops.explain.Conditions;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.FlattenReport;
 import io.ashlar.ops.report.HostPathsReport;
+import io.ashlar.ops.report.HostPublicationReport;
 import io.ashlar.ops.report.JsonPages;
 import io.ashlar.ops.report.LabelsReport;
 import io.ashlar.ops.report.OverrideReport;
@@ -253,7 +254,7 @@ final class VolumeCommands {
                                     .withEnforcement(metadata)
                                     .withHosts(view, metadata);
                     List<HostPaths> paths = Conditions.ofHosts(metadata::ask, view);
-                    return SpaceQueries.appendTo(
+                    Report withPaths =
                             new HostPathsReport.Appended(
                                     view.volume()
                                             .origin()
@@ -261,7 +262,9 @@ final class VolumeCommands {
                                             .orElse(report),
                                     report.nvme().stream()
                                             .map(host -> HostPathsReport.of(host, paths))
-                                            .toList()),
+                                            .toList());
+                    return SpaceQueries.appendTo(
+                            HostPublicationReport.appendTo(withPaths, report.nvme(), view),
                             metadata,
                             view.volume().id());
                 }));

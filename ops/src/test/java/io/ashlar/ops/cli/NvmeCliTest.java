@@ -156,7 +156,11 @@ class NvmeCliTest implements MetadataClient {
         assertEquals(plain.get("subsystem"), required.get("subsystem"));
         assertContains("--dhchap-secret SECRET", succeeds("volume publish db --host " + HOST));
 
+        assertContains(HOST + " must authenticate for db", succeeds("volume show db"));
+        assertEquals(HOST, json("-o json volume show db").at("/authRequired/0/host").asText());
+
         assertEquals(plain, json(publish + " --require-auth off"));
+        assertEquals(0, json("-o json volume show db").get("authRequired").size());
         fails("needs --host", "volume publish db --node vm --require-auth on");
     }
 

@@ -9,10 +9,12 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Decision.Answered;
 import io.ashlar.metadata.catalog.plan.Decision.Proposed;
 import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.PathStates;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Feature;
+import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Publications.Publication;
@@ -99,10 +101,28 @@ final class PublicationPlans {
                     leader.reports(),
                     Feature.REQUIRED_AUTHENTICATION,
                     "publications that require authentication");
+            checkPaths(tables, leader, target, c.host());
         }
         return target.changedTo(
                 RequiredAuthentication.with(
                         added.orElse(now), c.host(), required, now.changes() + 1));
+    }
+
+    /** The servers would disconnect such paths, and a host without a secret would lose its disk. */
+    private static void checkPaths(
+            TablesView tables, LeaderView leader, Target target, String host) {
+        HostSubsystem key =
+                new HostSubsystem(
+                        host, target.volume().id(), target.snapshot().map(SnapshotRow::id));
+        if (target.publications().of(host).isPresent()
+                && new PathStates(tables, leader)
+                        .connections()
+                        .anyMatch(path -> path.subsystem().equals(key) && !path.authenticated())) {
+            throw new Refusal(
+                    ErrorCode.IN_USE,
+                    "NVMe host %s is connected to %s without authentication, and would lose those paths: first add its secret as security.md describes, or disconnect it"
+                            .formatted(host, target.label()));
+        }
     }
 
     /** Returns the list with the new publication, or empty if that exists already. */
