@@ -224,7 +224,7 @@ class ServiceTest(unittest.TestCase):
     def test_connects_a_new_publication_after_the_old_one_is_gone(self):
         self.step()
         self.cluster([A, B, C], {f"{DB}:p2": [A, B, C]})
-        self.step()
+        self.assertIn("earlier publication", self.step())
         self.assertEqual(([A, B, C], []), (self.paths(), self.paths(f"{DB}:p2")))
         for address in (A, B, C):
             self.set_state(address, "connecting")
