@@ -42,7 +42,7 @@ def host_many(stage: Stage) -> None:
 
         began = time.monotonic()
         # An emulated processor cannot send 300 keep-alive commands in time while udev is busy.
-        install(stage, machine, names[0], "keep-alive-tmo=600")
+        install(stage, machine, names[0], "keep-alive-tmo=600", archive=True)
         await_live(3 * VOLUMES)
         host.do("udevadm settle --timeout 1000", LONG_LIMIT)
         stage.say(f"{3 * VOLUMES} paths are live after {time.monotonic() - began:.0f} s")

@@ -165,6 +165,11 @@ class Trial:
         self.settle()
         self.stage.say("the writer waits through an outage that outlasts the default timeout")
 
+    def reinstall(self) -> None:
+        self.host.do("dpkg -r ashlar-nvme && ! systemctl is-active ashlar-nvme && await_writes")
+        self.host.do("dpkg -i ashlar-nvme_*.deb && systemctl is-active ashlar-nvme")
+        self.stage.say("the disk outlasts the removal and installation of the package")
+
     def boot(self) -> None:
         messages = self.machine.shut_down()
         if re.search(ERRORS, messages) or not re.search(r"\(nvme\w+\): unmounting", messages):
@@ -194,8 +199,8 @@ class Trial:
 
 
 STEPS: dict[str, Callable[[Trial], None]] = {step.__name__: step for step in (
-    Trial.reboots, Trial.publications, Trial.secret, Trial.replacement, Trial.outage, Trial.boot,
-    Trial.shutdown)}
+    Trial.reboots, Trial.publications, Trial.secret, Trial.replacement, Trial.outage,
+    Trial.reinstall, Trial.boot, Trial.shutdown)}
 
 
 @scenario(*SHARED_CLUSTER, sabotage=("the service keeps the default timeout", "writer has failed"))

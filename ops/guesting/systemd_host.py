@@ -119,14 +119,19 @@ def booted(stage: Stage, memory: int = 512) -> Iterator[Machine]:
         yield machine
 
 
-def install(stage: Stage, machine: Machine, volume: str, *settings: str) -> None:
+def install(stage: Stage, machine: Machine, volume: str, *settings: str,
+            archive: bool = False) -> None:
     """Installs and configures the service, and publishes a volume. The page has no `settings`."""
     servers = ", ".join(stage.cluster.env["nvme"].values())
     package, publish, configure = page_blocks("Install the service", {
         "VERSION": VERSION, "publish db": f"publish {volume}",
         "10.0.0.1, 10.0.0.2, 10.0.0.3": servers})
-    # apt takes long to start in an emulated machine.
-    nqn = machine.follow(package.replace("apt install", "dpkg -i") if stage.quick else package)
+    if archive:
+        unpack, = page_blocks("Other distributions", {"VERSION": VERSION})
+        package = unpack + package.partition("\n")[2]
+    elif stage.quick:  # apt takes long to start in an emulated machine
+        package = package.replace("apt install", "dpkg -i")
+    nqn = machine.follow(package)
     stage.cluster.ashlar(*publish.replace("NQN", nqn).split()[1:])
     if settings:
         machine.host.do(f"printf '%s\\n' {' '.join(settings)} >>/etc/ashlar-nvme.conf")
