@@ -21,7 +21,16 @@ final class DebianPackage {
 
     /** Returns this build's package. If it is missing, skips the test, or fails it in CI. */
     static Path current() {
-        List<Path> made = in(Path.of("target"));
+        return built("ashlar");
+    }
+
+    /** Returns this build's package for NVMe hosts, like {@link #current}. */
+    static Path ofNvmeHosts() {
+        return built("ashlar-nvme");
+    }
+
+    private static Path built(String name) {
+        List<Path> made = in(Path.of("target"), name);
         Program.require(
                 made.size() == 1,
                 "the package is missing: run 'mvn -Pdistribution -DskipTests package'");
@@ -31,11 +40,11 @@ final class DebianPackage {
     /** Builds the earlier package once under {@code target/released}. Requires the commit. */
     static Path earlier() {
         Path tree = CommitTree.built("package", EARLIER);
-        return in(tree.resolve("ops/target")).getFirst();
+        return in(tree.resolve("ops/target"), "ashlar").getFirst();
     }
 
-    private static List<Path> in(Path directory) {
-        try (var files = Files.newDirectoryStream(directory, "ashlar_*.deb")) {
+    private static List<Path> in(Path directory, String name) {
+        try (var files = Files.newDirectoryStream(directory, name + "_*.deb")) {
             List<Path> found = new ArrayList<>();
             files.forEach(file -> found.add(file.toAbsolutePath()));
             return found;

@@ -132,7 +132,8 @@ class PackageIT {
                 Duration.ofMinutes(10),
                 "lintian",
                 "--fail-on=error,warning",
-                DebianPackage.current().toString());
+                DebianPackage.current().toString(),
+                DebianPackage.ofNvmeHosts().toString());
     }
 
     /** The installed files stay unchanged, even if the JVM needs another start-up cache. */
