@@ -15,6 +15,8 @@ _GROUPS = {
     "apis/storage.k8s.io/v1": ("csinodes", "storageclasses", "volumeattachments"),
     "apis/snapshot.storage.k8s.io/v1": (
         "volumesnapshotclasses", "volumesnapshotcontents", "volumesnapshots"),
+    "apis/groupsnapshot.storage.k8s.io/v1": (
+        "volumegroupsnapshotclasses", "volumegroupsnapshotcontents", "volumegroupsnapshots"),
 }
 
 

@@ -1,5 +1,6 @@
 """Provides the images of the CSI sidecars, the snapshot controller and its resource definitions."""
 
+import concurrent.futures
 import importlib.util
 import pathlib
 import sys
@@ -9,6 +10,7 @@ from harness.processes import Process
 
 from . import images
 from .cluster import ENV, define_resource, run
+from .standin_options import GROUP_SNAPSHOTS
 
 PACKAGE = pathlib.Path(__file__).resolve().parent
 STAND_IN = [sys.executable, "-m", "kubetesting.standins"]
@@ -35,13 +37,19 @@ def start_snapshot_controller(real: pathlib.Path | None, logs: pathlib.Path) -> 
         run("kubectl", "wait", "--for=condition=Established", "--timeout=5m", "crd", "--all")
         controller = [str(real / "snapshot-controller")]
     else:
-        for kind, plural, scope in (("VolumeSnapshot", "volumesnapshots", "Namespaced"),
-                                    ("VolumeSnapshotClass", "volumesnapshotclasses", "Cluster"),
-                                    ("VolumeSnapshotContent", "volumesnapshotcontents", "Cluster")):
-            define_resource("snapshot.storage.k8s.io/v1", kind, plural, scope)
+        with concurrent.futures.ThreadPoolExecutor() as threads:
+            list(threads.map(_define_snapshots, ("Snapshot", "GroupSnapshot")))
         controller = [*STAND_IN, "snapshot-controller"]
-    Process([*controller, f"--kubeconfig={ENV['KUBECONFIG']}"], logs / "snapshot-controller.log",
+    options = f"--kubeconfig={ENV['KUBECONFIG']}", f"--feature-gates={GROUP_SNAPSHOTS}=true"
+    Process([*controller, *options], logs / "snapshot-controller.log",
             ENV | {"PYTHONPATH": str(PACKAGE.parent)})
+
+
+def _define_snapshots(family: str) -> None:
+    for suffix, plural, scope in (("", "s", "Namespaced"), ("Class", "classes", "Cluster"),
+                                  ("Content", "contents", "Cluster")):
+        define_resource(f"{family.lower()}.storage.k8s.io/v1", f"Volume{family}{suffix}",
+                        f"volume{family.lower()}{plural}", scope)
 
 
 def _python_layer() -> bytes:

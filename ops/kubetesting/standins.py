@@ -3,8 +3,8 @@
     python3 -m kubetesting.standins PROGRAM [the real program's options]
 
 They run in the chart's containers, with its service accounts and sockets. They implement what the
-scenarios need: no topology, capacity, leader election or group snapshots. The numbers are the field
-numbers of csi.proto.
+scenarios need, with the requests of the real programs: no capacity, attributes classes or leader
+election. The numbers are those of csi.proto.
 """
 
 import argparse
@@ -12,63 +12,20 @@ import concurrent.futures
 import datetime
 import pathlib
 import re
-import threading
-import time
-from collections.abc import Callable
 
 import grpc
 from harness.protobuf import Message, Value, encode
 
+from . import standin_groups, standin_options
 from .api import Api, Object, field
+from .reconciling import FINALIZER, SNAPSHOT_API, Driver, name, reconcile, reference
 
-FINALIZER = "stand-in.ashlar.io/in-use"
 ACCESS_MODES = {"ReadWriteOnce": 1, "ReadWriteOncePod": 1, "ReadOnlyMany": 3, "ReadWriteMany": 5}
+FINER_ACCESS_MODES = ACCESS_MODES | {"ReadWriteOncePod": 6, "ReadWriteOnce": 7}
 UNITS = {"": 1, "k": 10**3, "M": 10**6, "G": 10**9, "Ki": 1 << 10, "Mi": 1 << 20, "Gi": 1 << 30}
-RETRY_SECONDS = 2
-SNAPSHOT_API = "snapshot.storage.k8s.io/v1"
-
-
-class Driver:
-    def __init__(self, socket: str) -> None:
-        self._channel = grpc.insecure_channel(
-            f"unix://{socket.removeprefix('unix://')}",
-            [("grpc.default_authority", "localhost"), ("grpc.max_reconnect_backoff_ms", 1000)])
-        while not self.call("Identity/Probe").message(1).integer(1):
-            time.sleep(1)
-        self.name = self.call("Identity/GetPluginInfo").string(1)
-
-    def call(self, method: str, *fields: tuple[int, Value]) -> Message:
-        stub = self._channel.unary_unary(f"/csi.v1.{method}")
-        limit = None if method.startswith("Identity") else 60
-        return Message(stub(encode(*fields), timeout=limit, wait_for_ready=True))
-
-
-def reconcile(api: Api, resource: str, action: Callable[[Object], None]) -> None:
-    """Starts a thread that applies the action to all objects, after each change and regularly."""
-    def loop() -> None:
-        while True:
-            try:
-                listing = api.get(resource)
-                for item in listing.get("items", []):
-                    try:
-                        action(item)
-                    except (OSError, LookupError, grpc.RpcError) as failure:
-                        print(f"{resource}/{name(item)}: {failure!r}", flush=True)
-                api.await_change(resource, listing, RETRY_SECONDS)
-            except (OSError, LookupError) as failure:
-                print(f"{resource}: {failure!r}", flush=True)
-                time.sleep(RETRY_SECONDS)
-
-    threading.Thread(target=loop).start()
-
-
-def name(item: Object) -> str:
-    return str(item["metadata"]["name"])
-
-
-def reference(item: Object, api_version: str, kind: str) -> Object:
-    return {"apiVersion": api_version, "kind": kind,
-            **{key: item["metadata"][key] for key in ("namespace", "name", "uid")}}
+ACCESSIBILITY_CONSTRAINTS = 2
+PUBLISH_READONLY, SINGLE_NODE_MULTI_WRITER = 8, 13
+CONTROLLER_CAPABILITIES = "Controller/ControllerGetCapabilities"
 
 
 def size(quantity: str) -> int:
@@ -76,9 +33,32 @@ def size(quantity: str) -> int:
     return int(digits) * UNITS[unit]
 
 
-def capability(spec: Object, file_system: str) -> bytes:
-    access = (1, b"") if spec["volumeMode"] == "Block" else (2, encode((1, file_system)))
-    return encode(access, (3, encode((1, ACCESS_MODES[spec["accessModes"][0]]))))
+def capability(driver: Driver, spec: Object, file_system: str) -> bytes:
+    """The capability of a PersistentVolume's spec, or of a claim's with its class's options."""
+    mount = encode((1, file_system), *((2, flag) for flag in spec.get("mountOptions") or []))
+    finer = driver.offers(CONTROLLER_CAPABILITIES, SINGLE_NODE_MULTI_WRITER)
+    mode = (FINER_ACCESS_MODES if finer else ACCESS_MODES)[spec["accessModes"][0]]
+    return encode((1, b"") if spec["volumeMode"] == "Block" else (2, mount), (3, encode((1, mode))))
+
+
+def required_topology(api: Api, driver: Driver) -> list[tuple[int, Value]]:
+    """The topology of all nodes that have the driver, if the driver has one."""
+    if not driver.offers("Identity/GetPluginCapabilities", ACCESSIBILITY_CONSTRAINTS):
+        return []
+    labels = {name(node): node["metadata"]["labels"] for node in api.items("nodes")}
+    places = {encode((1, {key: labels[name(node)][key] for key in each["topologyKeys"]}))
+              for node in api.items("csinodes") for each in node["spec"]["drivers"] or []
+              if each["name"] == driver.name and each.get("topologyKeys")}
+    if not places:
+        raise LookupError("no available topology found")
+    return [(7, encode(*((number, place) for number in (1, 2) for place in sorted(places))))]
+
+
+def node_affinity(volume: Message) -> Object | None:
+    terms = [{"matchExpressions": [{"key": key, "operator": "In", "values": [value]}
+                                   for key, value in place.map(1).items()]}
+             for place in volume.messages(5)]
+    return {"required": {"nodeSelectorTerms": terms}} if terms else None
 
 
 def provisioner(api: Api, driver: Driver, options: argparse.Namespace) -> None:
@@ -103,12 +83,19 @@ def provisioner(api: Api, driver: Driver, options: argparse.Namespace) -> None:
         storage_class = api.get(f"storageclasses/{spec['storageClassName']}")
         parameters = storage_class.get("parameters", {})
         file_system = parameters.pop("csi.storage.k8s.io/fstype", options.default_fstype)
+        if options.extra_create_metadata:
+            parameters |= {"csi.storage.k8s.io/pvc/name": name(claim),
+                           "csi.storage.k8s.io/pvc/namespace": claim["metadata"]["namespace"],
+                           "csi.storage.k8s.io/pv/name": volume}
+        use = capability(driver, spec | {"mountOptions": storage_class.get("mountOptions")},
+                         file_system)
         owner = reference(claim, "v1", "PersistentVolumeClaim")
         try:
             created = driver.call(
                 "Controller/CreateVolume", (1, volume),
                 (2, encode((1, size(spec["resources"]["requests"]["storage"])))),
-                (3, capability(spec, file_system)), (4, parameters), *source(claim)).message(1)
+                (3, use), (4, parameters), *source(claim),
+                *required_topology(api, driver)).message(1)
         except grpc.RpcError as failure:
             now = datetime.datetime.now(datetime.timezone.utc).strftime("%FT%TZ")
             api.create("events", {
@@ -116,6 +103,9 @@ def provisioner(api: Api, driver: Driver, options: argparse.Namespace) -> None:
                 "type": "Warning", "reason": "ProvisioningFailed", "lastTimestamp": now,
                 "message": f"{failure.code().name}: {failure.details()}"}, owner["namespace"])
             raise
+        if spec.get("dataSource") and not created.messages(4):
+            driver.call("Controller/DeleteVolume", (1, created.string(2)))
+            raise LookupError("volume content source missing")
         csi = {"driver": driver.name, "volumeHandle": created.string(2),
                "volumeAttributes": created.map(3)}
         api.create("persistentvolumes", {
@@ -125,6 +115,7 @@ def provisioner(api: Api, driver: Driver, options: argparse.Namespace) -> None:
                      "csi": csi if spec["volumeMode"] == "Block" else csi | {"fsType": file_system},
                      "persistentVolumeReclaimPolicy": storage_class["reclaimPolicy"],
                      "mountOptions": storage_class.get("mountOptions"),
+                     "nodeAffinity": node_affinity(created),
                      **{key: spec[key]
                         for key in ("accessModes", "storageClassName", "volumeMode")}}})
 
@@ -155,10 +146,12 @@ def attacher(api: Api, driver: Driver, _: argparse.Namespace) -> None:
             api.patch(path, {"metadata": {"finalizers": []}})
             return
         api.patch(path, {"metadata": {"finalizers": [FINALIZER]}})
+        read_only = (volume["csi"].get("readOnly", False)
+                     and driver.offers(CONTROLLER_CAPABILITIES, PUBLISH_READONLY))
         try:
             published = driver.call(
                 "Controller/ControllerPublishVolume", *ids,
-                (3, capability(volume, volume["csi"].get("fsType", ""))),
+                (3, capability(driver, volume, volume["csi"].get("fsType", ""))), (4, read_only),
                 (6, volume["csi"].get("volumeAttributes", {})))
         except grpc.RpcError as failure:
             api.patch(f"{path}/status", {"status": {"attachError": {"message": failure.details()}}})
@@ -177,24 +170,32 @@ def resizer(api: Api, driver: Driver, _: argparse.Namespace) -> None:
                 or wanted == field(claim, "status.allocatedResources.storage")):
             return
         path = f"persistentvolumes/{claim['spec']['volumeName']}"
+        volume = api.get(path)["spec"]
         grown = driver.call(
-            "Controller/ControllerExpandVolume", (1, api.get(path)["spec"]["csi"]["volumeHandle"]),
-            (2, encode((1, size(wanted)))))
+            "Controller/ControllerExpandVolume", (1, volume["csi"]["volumeHandle"]),
+            (2, encode((1, size(wanted)))),
+            (4, capability(driver, volume, volume["csi"].get("fsType", ""))))
         capacity = {"capacity": {"storage": str(grown.integer(1))}}
         api.patch(path, {"spec": capacity})
         pending = {"allocatedResourceStatuses": {"storage": "NodeResizePending"}}
+        # Without node_expansion_required, the annotation keeps the kubelet from calling the driver.
+        annotations = {"volume.kubernetes.io/node-expansion-not-required":
+                       None if grown.integer(2) else "true"}
         api.patch(f"persistentvolumeclaims/{name(claim)}/status",
-                  {"status": {"allocatedResources": {"storage": wanted},
+                  {"metadata": {"annotations": annotations},
+                   "status": {"allocatedResources": {"storage": wanted},
                               **(pending if grown.integer(2) else capacity)}},
                   claim["metadata"]["namespace"])
 
     reconcile(api, "persistentvolumeclaims", resize)
 
 
-def snapshotter(api: Api, driver: Driver, _: argparse.Namespace) -> None:
+def snapshotter(api: Api, driver: Driver, options: argparse.Namespace) -> None:
     def synchronize(content: Object) -> None:
         path = f"volumesnapshotcontents/{name(content)}"
         handle = field(content, "status.snapshotHandle")
+        if standin_groups.is_member(content):
+            return
         if field(content, "metadata.deletionTimestamp"):
             if handle:
                 driver.call("Controller/DeleteSnapshot", (1, handle))
@@ -206,14 +207,17 @@ def snapshotter(api: Api, driver: Driver, _: argparse.Namespace) -> None:
             api.patch(f"{path}/status", {"status": {
                 "snapshotHandle": snapshot.string(2), "readyToUse": bool(snapshot.integer(5))}})
 
+    if standin_options.GROUP_SNAPSHOTS in options.feature_gates:
+        standin_groups.snapshotter(api, driver)
     reconcile(api, "volumesnapshotcontents", synchronize)
 
 
-def snapshot_controller(api: Api) -> None:
+def snapshot_controller(api: Api, options: argparse.Namespace) -> None:
     def bind(snapshot: Object) -> None:
         spec, namespace = snapshot["spec"], snapshot["metadata"]["namespace"]
         content = f"snapcontent-{snapshot['metadata']['uid']}"
-        if field(snapshot, "status.readyToUse") or api.get(f"volumesnapshotcontents/{content}"):
+        if (field(snapshot, "status.readyToUse") or standin_groups.is_member(snapshot)
+                or api.get(f"volumesnapshotcontents/{content}")):
             return
         claim = api.get(f"persistentvolumeclaims/{spec['source']['persistentVolumeClaimName']}",
                         namespace)
@@ -237,6 +241,8 @@ def snapshot_controller(api: Api) -> None:
                 "boundVolumeSnapshotContentName": name(content), "readyToUse": True}},
                 owner["namespace"])
 
+    if standin_options.GROUP_SNAPSHOTS in options.feature_gates:
+        standin_groups.snapshot_controller(api)
     reconcile(api, "volumesnapshots", bind)
     reconcile(api, "volumesnapshotcontents", follow)
 
@@ -265,13 +271,9 @@ CONTROLLER_SIDECARS = {"csi-provisioner": provisioner, "csi-attacher": attacher,
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(allow_abbrev=False)
-    parser.add_argument("program")
-    for option in ("csi-address", "kubelet-registration-path", "default-fstype", "kubeconfig"):
-        parser.add_argument(f"--{option}", default="")
-    options, _ = parser.parse_known_args()
+    options = standin_options.parse()
     if options.program == "snapshot-controller":
-        snapshot_controller(Api(pathlib.Path(options.kubeconfig).parent))
+        snapshot_controller(Api(pathlib.Path(options.kubeconfig).parent), options)
     elif options.program == "csi-node-driver-registrar":
         registrar(Driver(options.csi_address), options.kubelet_registration_path)
     else:
