@@ -84,13 +84,15 @@ class Applications:
 
     def delete_all(self) -> None:
         """Returns when Kubernetes has also deleted the volumes and snapshots."""
-        for resource in ("pods", "volumesnapshots", "persistentvolumeclaims"):
+        for resource in ("pods", "volumegroupsnapshots", "volumesnapshots",
+                         "persistentvolumeclaims"):
             self._api.delete(f"{resource}?gracePeriodSeconds=1", NAMESPACE)
 
         def remaining() -> list[Object]:
             volumes = [each for each in self._api.items("persistentvolumes")
                        if "csi" in each["spec"]]
             return [*volumes, *self._api.items("volumesnapshotcontents"),
+                    *self._api.items("volumegroupsnapshotcontents"),
                     *self._api.items("pods", NAMESPACE),
                     *self._api.items("persistentvolumeclaims", NAMESPACE)]
 
@@ -100,16 +102,16 @@ class Applications:
 class Writer:
     """A pod that runs writer.sh on a new claim."""
 
-    def __init__(self, applications: Applications, node: str) -> None:
-        self._applications = applications
-        applications.claim("records")
-        applications.start("writer", "records", node, "sh", "-c", WRITER)
-        applications.await_running("writer")
+    def __init__(self, applications: Applications, node: str, name: str = "writer") -> None:
+        self._applications, self._name = applications, name
+        applications.claim(name)
+        applications.start(name, name, node, "sh", "-c", WRITER)
+        applications.await_running(name)
         self.await_progress()
 
     def _records(self) -> list[list[str]]:
-        lines = self._applications.log("writer").splitlines()
-        self._applications.phase("writer")
+        lines = self._applications.log(self._name).splitlines()
+        self._applications.phase(self._name)
         return [line.split() for line in lines]
 
     def await_progress(self) -> None:
@@ -119,12 +121,16 @@ class Writer:
     def stop_and_verify(self, node: str) -> None:
         """Reads the records on another node, so that none comes from a page cache."""
         self.await_progress()
-        run("kubectl", "exec", "writer", "--", "sh", "-c", "(sleep 1; touch /tmp/stop) >&- 2>&- &")
-        self._applications.await_success("writer")
+        self._applications.shell(self._name, "(sleep 1; touch /tmp/stop) >&- 2>&- &")
+        self._applications.await_success(self._name)
         records = self._records()
         times = [float(uptime) for uptime, _ in records]
         pause = max(later - earlier for earlier, later in zip(times, times[1:]))
         print(f"  {len(records)} records without an error; longest pause {pause:.1f} s", flush=True)
-        self._applications.delete_pod("writer")
-        self._applications.start("reader", "records", node, "sh", "-c", WRITER, "-", records[-1][1])
-        self._applications.await_success("reader")
+        self._applications.delete_pod(self._name)
+        self.verify(node, records[-1][1])
+
+    def verify(self, node: str, last_record: str) -> None:
+        reader = f"{self._name}-reader"
+        self._applications.start(reader, self._name, node, "sh", "-c", WRITER, "-", last_record)
+        self._applications.await_success(reader)

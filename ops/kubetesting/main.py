@@ -2,6 +2,7 @@
 
 import argparse
 import concurrent.futures
+import importlib
 import os
 import pathlib
 import shutil
@@ -16,6 +17,8 @@ from . import cluster, report, sandbox, sidecars
 from .api import Api
 from .release import IMAGE_ARCHIVE, Release, prepare_images
 from .scenarios import SCENARIOS
+
+importlib.import_module(".operations", __package__)  # adds its scenarios
 
 DEBIAN_PACKAGES = {
     "/usr/bin/containerd": "containerd", "/usr/sbin/runc": "runc", "/usr/bin/etcd": "etcd-server",

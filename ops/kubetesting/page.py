@@ -6,9 +6,9 @@ import re
 PAGE = pathlib.Path(__file__).resolve().parents[1] / "docs" / "kubernetes.md"
 
 
-def manifests() -> list[str]:
+def manifests(page: pathlib.Path = PAGE) -> list[str]:
     """Returns the YAML blocks that hold Kubernetes objects, in the page's order."""
-    blocks = re.findall(r"^```yaml\n(.*?)^```", PAGE.read_text(), re.M | re.S)
+    blocks = re.findall(r"^```yaml\n(.*?)^```", page.read_text(), re.M | re.S)
     return [block for block in blocks if re.search(r"^apiVersion:", block, re.M)]
 
 

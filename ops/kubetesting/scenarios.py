@@ -112,20 +112,28 @@ def growth_and_raw_block(release: Release) -> None:
         apps.claim("xfs", "300Mi", storageClassName="xfs")
         apps.claim("raw", volumeMode="Block")
         apps.start("xfs", "xfs", NODES[0])
-        apps.start("raw", "raw", NODES[1], "sh", "-ec", f"{PATTERN} | dd of=/data conv=fsync")
-        apps.await_success("raw")
+        apps.start("raw", "raw", NODES[1])
+        apps.await_running("raw")
+        grow(release, "raw", "128Mi")
+        size = int(apps.shell("raw", "blockdev --getsize64 /data"))
+        check(size == 128 << 20, f"the device has {size} bytes")
+        apps.shell("raw", f"{PATTERN} | dd of=/data bs=4096 seek=32512 conv=fsync")
         apps.delete_pod("raw")
         apps.start("read-only", "raw", NODES[2], "sh", "-ec",
-                   f'[ "$(head -c 1048576 /data | md5sum)" = "$({PATTERN} | md5sum)" ];'
+                   f'[ "$(dd if=/data bs=4096 skip=32512 | md5sum)" = "$({PATTERN} | md5sum)" ];'
                    " ! dd if=/dev/zero of=/data count=1 conv=fsync", read_only=True)
         apps.await_running("xfs")
-        release.api.patch("persistentvolumeclaims/xfs",
-                          {"spec": {"resources": {"requests": {"storage": "1Gi"}}}}, "default")
-        wait("the claim has grown", lambda: "1Gi" == field(
-            release.api.get("persistentvolumeclaims/xfs", "default"), "status.capacity.storage"))
+        grow(release, "xfs", "1Gi")
         mib = int(apps.shell("xfs", "df -Pm /data").splitlines()[1].split()[1])
         check(mib > 900, f"the file system has only {mib} MiB")
         apps.await_success("read-only")
+
+
+def grow(release: Release, claim: str, storage: str) -> None:
+    path = f"persistentvolumeclaims/{claim}"
+    release.api.patch(path, {"spec": {"resources": {"requests": {"storage": storage}}}}, "default")
+    wait(f"the claim {claim} has grown",
+         lambda: field(release.api.get(path, "default"), "status.capacity.storage") == storage)
 
 
 @scenario
@@ -208,6 +216,7 @@ def reinstall(release: Release) -> None:
         apps.delete_pod("first")
         wait("the volume is detached", lambda: not release.api.items("volumeattachments"))
         check_refused(release, "upgrade", "metadata.nodes={node-3,node-2,node-1}", "Keep the order")
+        check_refused(release, "upgrade", "storageClass.parameters.mirrors=2", "StorageClass")
         run("helm", "uninstall", "ashlar", f"--namespace={NAMESPACE}")
         wait("the chart's pods and volumes are deleted",
              lambda: not release.pods() and len(release.api.items("persistentvolumes")) == 1)

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Runs in a pod. Writes records to /data with fsync, and reads earlier ones back past the page cache.
-# Prints the uptime and the number of each record. Exits at the first error, or when /tmp/stop exists.
+# Prints the uptime and the number of each record. Exits at the first error, at SIGTERM, or when /tmp/stop exists.
 set -eu
 slots=64
 
@@ -22,6 +22,7 @@ if [ $# = 1 ]; then # verifies all records of an earlier writer, whose last reco
   exit
 fi
 
+trap 'touch /tmp/stop' TERM
 number=0
 until [ -e /tmp/stop ]; do
   record $number

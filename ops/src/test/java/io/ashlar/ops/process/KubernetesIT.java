@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 @Tag("exclusive")
 class KubernetesIT {
 
-    private static final Duration LIMIT = Duration.ofMinutes(30);
+    private static final Duration LIMIT = Duration.ofMinutes(45);
 
     private static final List<String> SHORT_FORM = List.of("manifests", "install", "examples");
 
@@ -30,7 +30,11 @@ class KubernetesIT {
                     "pod-deletions",
                     "growth-and-raw-block",
                     "claim-to-pod",
+                    "group-snapshots",
+                    "drain",
+                    "topology",
                     "reinstall",
+                    "upgrade-from-release",
                     "no-nbd-module");
 
     @Test
