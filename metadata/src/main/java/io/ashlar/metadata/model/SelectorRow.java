@@ -25,6 +25,11 @@ public record SelectorRow(long id, Map<String, String> labels, ScheduleSettings 
         return volumeLabels.entrySet().containsAll(labels.entrySet());
     }
 
+    /** Whether setting a selector with these labels and settings changes this one. */
+    public boolean isReplacedBy(Map<String, String> otherLabels, ScheduleSettings other) {
+        return labels.equals(otherLabels) && settings.purpose().equals(other.purpose());
+    }
+
     /** Returns the labels as {@code KEY=VALUE,KEY=VALUE}. */
     public String text() {
         return Labels.text(labels);

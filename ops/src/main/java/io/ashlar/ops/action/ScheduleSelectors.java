@@ -61,16 +61,11 @@ public final class ScheduleSelectors {
         return new ScheduleSelectors(metadata, true);
     }
 
-    /** Creates or changes a selector. The leader applies it to the volumes afterwards. */
-    public void set(Map<String, String> labels, ScheduleSettings settings) {
+    /** Creates or changes a selector, applies it, and reports the result. */
+    public SelectorsReport set(Map<String, String> labels, ScheduleSettings settings) {
         Command command = new Command.SetSelector(labels, settings);
         // A new leader rejects the command until all servers have reported to it.
         Answers.retryWhileUnavailable(() -> cluster.submit(command, Answer.Done.class));
-    }
-
-    /** Sets and applies a selector, and reports the result. */
-    public SelectorsReport setAndApply(Map<String, String> labels, ScheduleSettings settings) {
-        set(labels, settings);
         apply();
         return report(labels);
     }

@@ -111,7 +111,7 @@ final class ScheduledBackupCommands {
             session.print(
                     session.withClient(metadata ->
                             ScheduleSelectors.ofBackups(metadata)
-                                    .setAndApply(
+                                    .set(
                                             labels.get(),
                                             ScheduleSettings.ofBackups(
                                                     recurrence, task, drillEvery))));

@@ -175,7 +175,7 @@ final class SnapshotCommands {
         session.print(
                 session.withClient(metadata ->
                         ScheduleSelectors.ofSnapshots(metadata)
-                                .setAndApply(
+                                .set(
                                         labels.get(),
                                         ScheduleSettings.ofSnapshots(
                                                 new Recurrence(every, at.toSecondOfDay()), keep))));

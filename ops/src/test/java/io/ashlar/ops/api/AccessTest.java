@@ -75,6 +75,13 @@ class AccessTest {
             scheduleBackups PVA {'volumes':['VOLUME'],'store':'main','period':'1h'}
             unscheduleBackups PVA
             runBackupSchedule PVA
+            listSnapshotSelectors vVA
+            setSnapshotSelector A {'labels':{'a':'b'},'period':'1h','keep':1}
+            removeSnapshotSelector A
+            listBackupSelectors vVA
+            setBackupSelector A {'labels':{'a':'b'},'store':'main','period':'1h'}
+            removeBackupSelector A
+            runBackupSelector A
             listServers vVA
             getServer vVA
             removeServer A
@@ -127,7 +134,7 @@ class AccessTest {
                                 .replaceAll("\\{(snapshot|backup|node)}", "s")
                                 .replaceAll("\\{(job|device)}", FakeCluster.DEVICE)
                                 .replace("{store}", "main")
-                                .replace("{schedule}", "999")
+                                .replaceAll("\\{(schedule|selector)}", "999")
                                 .replace("{server}", "server-1")
                                 .replace(
                                         "/stream",

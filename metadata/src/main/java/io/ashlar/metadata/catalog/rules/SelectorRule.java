@@ -22,9 +22,7 @@ public final class SelectorRule {
     public static Optional<SelectorRow> find(
             TablesView tables, Map<String, String> labels, ScheduleSettings settings) {
         return tables.table(Schema.SELECTORS).rows().stream()
-                .filter(row ->
-                        row.labels().equals(labels)
-                                && row.settings().purpose().equals(settings.purpose()))
+                .filter(row -> row.isReplacedBy(labels, settings))
                 .findFirst();
     }
 

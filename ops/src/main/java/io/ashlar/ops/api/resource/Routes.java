@@ -28,6 +28,7 @@ public final class Routes {
         routes.put("backups", new BackupRoutes(settings, jobs).routes());
         routes.put("rewrites", new RewriteRoutes(settings, jobs).routes());
         routes.put("schedules", new ScheduleRoutes(settings, jobs).routes());
+        routes.put("selectors", new SelectorRoutes(settings, jobs).routes());
         routes.put("servers", new ServerRoutes(jobs, peers).routes());
         routes.put("events", EventRoutes.routes());
         routes.put("jobs", JobRoutes.routes());

@@ -39,9 +39,8 @@ final class ScheduleRoutes {
 
     private static final String SNAPSHOTS = "/v1/snapshot-schedules";
     private static final String BACKUPS = "/v1/backup-schedules";
-    private static final String PERIOD = "The interval, such as `15min`, `1h`, `1d` or `1w`.";
-    private static final String AT =
-            "The time of day in UTC from which periods are counted, as `HH:MM`.";
+    static final String PERIOD = "The interval, such as `15min`, `1h`, `1d` or `1w`.";
+    static final String AT = "The time of day in UTC from which periods are counted, as `HH:MM`.";
     private static final String NEXT = "The next due time.";
     private static final String FAILURE = "The error of the last run, if it had one.";
 
@@ -260,11 +259,7 @@ final class ScheduleRoutes {
         List<String> volumes = wanted.volumes.stream().map(call::volume).toList();
         Recurrence recurrence =
                 new Recurrence(period(wanted.period), time(wanted.at).toSecondOfDay());
-        BackupTask task =
-                new BackupTask(
-                        settings.location(wanted.store),
-                        settings.backupKey().map(StoreLocation::absolute).orElse(""),
-                        wanted.keep.map(Retention::rules).orElse(BackupTask.Keep.ALL));
+        BackupTask task = task(settings, wanted.store, wanted.keep);
         return first(
                 new ScheduledBackups(call.cluster())
                         .set(
@@ -325,11 +320,18 @@ final class ScheduleRoutes {
                 });
     }
 
-    private static Period period(String text) {
+    static BackupTask task(ApiSettings settings, String store, Optional<Retention> keep) {
+        return new BackupTask(
+                settings.location(store),
+                settings.backupKey().map(StoreLocation::absolute).orElse(""),
+                keep.map(Retention::rules).orElse(BackupTask.Keep.ALL));
+    }
+
+    static Period period(String text) {
         return Arguments.checked(() -> Period.parse(text));
     }
 
-    private static LocalTime time(Optional<String> text) {
+    static LocalTime time(Optional<String> text) {
         return Arguments.checked(
                 () -> text.map(SnapshotSchedules::time).orElse(LocalTime.MIDNIGHT));
     }
