@@ -208,10 +208,21 @@ def diff_from_mark(task: Task, volume: Volume) -> None:
 
 @operation()
 def schedule(task: Task, volume: Volume) -> None:
+    _scheduled_snapshot(task, volume, [volume.name])
+
+
+@operation()
+def schedule_by_label(task: Task, volume: Volume) -> None:
+    label = f"mixed={task.name('label')}"
+    task.command("volume", "label", volume.name, label)
+    _scheduled_snapshot(task, volume, ["--label", label])
+
+
+def _scheduled_snapshot(task: Task, volume: Volume, target: list[str]) -> None:
     def attempt() -> None:
         commands = task.world.commands
         with Capture([volume]) as capture:
-            commands.attempt("snapshot", "schedule", volume.name, "--every", "1w", "--keep", 1)
+            commands.attempt("snapshot", "schedule", *target, "--every", "1w", "--keep", 1)
             for _ in task.world.threads.poll(10 * commands.usual_seconds, 0.5):
                 rows = snapshots_named(task, volume, "auto-")
                 if rows:
@@ -223,7 +234,7 @@ def schedule(task: Task, volume: Volume) -> None:
 
     def unschedule() -> None:
         try:
-            task.world.commands.attempt("snapshot", "unschedule", volume.name, "--snapshots")
+            task.world.commands.attempt("snapshot", "unschedule", *target, "--snapshots")
         except Unavailable as failure:
             if "NOT_FOUND" not in str(failure):
                 raise
