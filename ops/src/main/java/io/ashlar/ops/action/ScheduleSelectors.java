@@ -141,7 +141,7 @@ public final class ScheduleSelectors {
 
     private SchedulesReport snapshotSchedules(Map<VolumeId, String> volumes) {
         List<ScheduleRow> rows =
-                cluster.ask(new Query.ListSchedules(), Answer.Schedules.class).schedules().stream()
+                allSnapshotSchedules().stream()
                         .filter(row -> row.volumes().stream().anyMatch(volumes::containsKey))
                         .toList();
         return SchedulesReport.of(
@@ -162,6 +162,7 @@ public final class ScheduleSelectors {
      */
     public DoneReport remove(
             Map<String, String> labels, Predicate<ScheduleSettings> wanted, boolean snapshots) {
+        apply();
         Answer.Selectors before = ask(snapshots);
         List<Long> found =
                 before.selectors().stream()
@@ -175,28 +176,38 @@ public final class ScheduleSelectors {
                     "no such selector has exactly the labels %s: see 'ashlar %s schedules'"
                             .formatted(Labels.text(labels), backups ? "backup" : "snapshot"));
         }
+        List<SelectedVolume> volumes = before.volumes();
+        // Deleting first keeps the command repeatable after an interruption or a refusal.
+        deleteSnapshots(volumes, found, Set.of());
         found.forEach(id -> cluster.submit(new Command.RemoveSelector(id), Answer.Done.class));
         apply();
         if (snapshots) {
-            deleteSnapshots(before.volumes(), found);
+            // A schedule may have run in between, or have become its volume's own.
+            deleteSnapshots(
+                    volumes,
+                    found,
+                    allSnapshotSchedules().stream()
+                            .map(ScheduleRow::id)
+                            .collect(Collectors.toSet()));
         }
         return new DoneReport("unscheduled", Labels.text(labels));
     }
 
+    private List<ScheduleRow> allSnapshotSchedules() {
+        return cluster.ask(new Query.ListSchedules(), Answer.Schedules.class).schedules();
+    }
+
     /**
-     * A schedule that another selector continues, or that a user has adopted, keeps its snapshots.
+     * Deletes the snapshots of the schedules that only these selectors give, except those spared.
      */
-    private void deleteSnapshots(List<SelectedVolume> volumes, List<Long> removed) {
-        Set<Long> remaining =
-                cluster.ask(new Query.ListSchedules(), Answer.Schedules.class).schedules().stream()
-                        .map(ScheduleRow::id)
-                        .collect(Collectors.toSet());
+    private void deleteSnapshots(
+            List<SelectedVolume> volumes, List<Long> selectors, Set<Long> spared) {
         List<String> failures = new ArrayList<>();
         for (SelectedVolume row : volumes) {
             for (Assignment assignment : row.assignments()) {
                 if (assignment.schedule() != 0
-                        && !remaining.contains(assignment.schedule())
-                        && !Collections.disjoint(assignment.selectors(), removed)) {
+                        && !spared.contains(assignment.schedule())
+                        && selectors.containsAll(assignment.selectors())) {
                     deleteSnapshots(row.volume(), assignment.schedule(), failures);
                 }
             }
@@ -204,7 +215,7 @@ public final class ScheduleSelectors {
         if (!failures.isEmpty()) {
             throw new StorageException(
                     ErrorCode.IN_USE,
-                    "the selector was removed, but %s of its snapshots remain: %s"
+                    "%s of the selector's snapshots cannot be deleted: %s"
                             .formatted(failures.size(), failures.getFirst()));
         }
     }

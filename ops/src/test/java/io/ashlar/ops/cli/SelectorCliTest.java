@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
@@ -24,12 +25,16 @@ import org.junit.jupiter.api.Test;
 class SelectorCliTest implements MetadataClient {
     private final TestCatalog catalog = new TestCatalog();
 
+    private boolean refusesDeletions;
     private String out = "";
     private String err = "";
 
     /** Acts as a runner for a requested run. */
     @Override
     public Answer submit(Command command) {
+        if (refusesDeletions && command instanceof Command.DeleteSnapshot) {
+            return new Answer.Rejected(ErrorCode.HELD, "it is held");
+        }
         Answer answer = catalog.submit(command);
         if (command instanceof Command.RequestJob(long job, long epoch)) {
             catalog.start(1);
@@ -121,7 +126,11 @@ class SelectorCliTest implements MetadataClient {
         }
         assertEquals(2, catalog.snapshots().size());
 
-        assertPrints("snapshot unschedule --label tier=gold --snapshots --yes");
+        String unschedule = "snapshot unschedule --label tier=gold --snapshots --yes";
+        refusesDeletions = true;
+        assertFails(1, unschedule, "1 of the selector's snapshots cannot be deleted");
+        refusesDeletions = false;
+        assertPrints(unschedule);
 
         assertEquals(
                 List.of(json("snapshot schedules").at("/schedules/0/id").asLong()),
