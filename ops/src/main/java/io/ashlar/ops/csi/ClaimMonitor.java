@@ -38,6 +38,8 @@ final class ClaimMonitor {
 
     private record Warning(Claim claim, String message) {}
 
+    private record Labelled(Claim claim, VolumeId volume) {}
+
     private final Cluster cluster;
     private final Kubernetes kubernetes;
     private final Restores restores;
@@ -45,7 +47,7 @@ final class ClaimMonitor {
     private final InstantSource clock;
 
     /** The claims with which this process has labelled volumes, by volume. */
-    private final Map<String, Claim> labelled = new HashMap<>();
+    private final Map<String, Labelled> labelled = new HashMap<>();
 
     private final Map<Warning, Instant> reported = new HashMap<>();
 
@@ -79,7 +81,7 @@ final class ClaimMonitor {
             Map<String, Claim> bound = kubernetes.boundClaims();
             labelled.keySet().retainAll(bound.keySet());
             bound.forEach(this::label);
-            reportFailedBackups(bound);
+            reportFailedBackups();
         });
         attempt(this::discardAbandonedRestores);
     }
@@ -95,40 +97,44 @@ final class ClaimMonitor {
     }
 
     private void label(String volume, Claim claim) {
-        if (claim.equals(labelled.get(volume))) {
+        Labelled known = labelled.get(volume);
+        if (known != null && known.claim().equals(claim)) {
             return;
         }
+        Command command =
+                new Command.SetLabels(volume, claim.name().labels(claim.storageClass()), Set.of());
         try {
-            cluster.submit(
-                    new Command.SetLabels(
-                            volume, claim.name().labels(claim.storageClass()), Set.of()),
-                    Answer.Volume.class);
+            VolumeId id = cluster.submit(command, Answer.Volume.class).view().volume().id();
+            labelled.put(volume, new Labelled(claim, id));
         } catch (StorageException e) {
             if (e.code() != ErrorCode.NOT_FOUND && e.code() != ErrorCode.INVALID) {
                 throw e;
             }
             LOG.warn("cannot label the volume of claim '{}': {}", claim.name(), e.getMessage());
-            return;
         }
-        labelled.put(volume, claim);
     }
 
-    private void reportFailedBackups(Map<String, Claim> bound) {
+    private void reportFailedBackups() {
         Instant now = clock.instant();
         reported.values().removeIf(at -> !now.isBefore(at.plus(REPEAT)));
+        Map<VolumeId, Claim> claims = new HashMap<>();
+        labelled.values().forEach(each -> claims.put(each.volume(), each.claim()));
         Answer.Jobs jobs = cluster.ask(new Query.ListJobs(List.of()), Answer.Jobs.class);
         for (JobRow job : jobs.jobs()) {
             Optional<String> problem = problem(job, jobs);
-            if (problem.isEmpty()) {
-                continue;
-            }
-            for (String volume : new ClusterRequests(cluster).names(job.volumes()).values()) {
-                Claim claim = bound.get(volume);
-                if (claim != null && !reported.containsKey(new Warning(claim, problem.get()))) {
-                    kubernetes.warn(claim, "BackupFailed", problem.get());
-                    reported.put(new Warning(claim, problem.get()), now);
+            for (VolumeId volume : job.volumes()) {
+                Claim claim = claims.get(volume);
+                if (claim != null && problem.isPresent()) {
+                    attempt(() -> report(new Warning(claim, problem.get()), now));
                 }
             }
+        }
+    }
+
+    private void report(Warning warning, Instant now) {
+        if (!reported.containsKey(warning)) {
+            kubernetes.warn(warning.claim(), "BackupFailed", warning.message());
+            reported.put(warning, now);
         }
     }
 

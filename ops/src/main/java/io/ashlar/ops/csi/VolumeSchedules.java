@@ -102,7 +102,18 @@ final class VolumeSchedules {
                 cluster.ask(new Query.ListSchedules(), Answer.Schedules.class).schedules()) {
             if (row.volumes().equals(List.of(volume.id()))
                     && row.every().toString().equals(period)) {
-                cluster.submit(new Command.RemoveSchedule(row.id(), true), Answer.Done.class);
+                remove(row);
+            }
+        }
+    }
+
+    private void remove(ScheduleRow schedule) {
+        try {
+            cluster.submit(new Command.RemoveSchedule(schedule.id(), true), Answer.Done.class);
+        } catch (StorageException e) {
+            // A selector's schedule has replaced that of the class, and cannot be removed.
+            if (e.code() != ErrorCode.CONFLICT) {
+                throw e;
             }
         }
     }

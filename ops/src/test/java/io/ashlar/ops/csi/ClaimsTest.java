@@ -60,6 +60,7 @@ class ClaimsTest {
     private int failing = -1;
 
     private boolean onlyTheReplyIsLost;
+    private ErrorCode refusal = ErrorCode.INVALID;
     private Instant now = Instant.EPOCH;
 
     private final Cluster cluster = new CsiCluster(new Faulty(), Optional::empty);
@@ -98,7 +99,7 @@ class ClaimsTest {
             if (onlyTheReplyIsLost) {
                 catalog.submit(command);
             }
-            throw new StorageException(ErrorCode.INVALID, "refused");
+            throw new StorageException(refusal, "refused");
         }
 
         @Override
@@ -242,6 +243,16 @@ class ClaimsTest {
         assertEquals(
                 List.of(new Command.RemoveSchedule(schedule, true)),
                 commands.stream().filter(Command.RemoveSchedule.class::isInstance).toList());
+    }
+
+    @Test
+    void aScheduleThatASelectorOwnsDoesNotPreventTheDeletion() {
+        create("1", claim("1", "", SCHEDULES));
+        failing = commands.size();
+        refusal = ErrorCode.CONFLICT;
+        call("DeleteVolume", new OneVolume("pvc-1"));
+        assertInstanceOf(Command.RemoveSchedule.class, commands.get(failing));
+        assertEquals(Optional.empty(), new ClusterRequests(cluster).findVolume("pvc-1"));
     }
 
     @ParameterizedTest
