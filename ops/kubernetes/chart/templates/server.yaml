@@ -29,9 +29,9 @@ spec:
         - --advertise-nvme=$(POD_IP):4420
         {{- end }}
         {{- if .Values.tls.secretName }}
-        {{- /* A certificate cannot name the pod's changing address. The kernel's NBD driver has no TLS. */}}
+        {{- /* A certificate cannot name the pod's changing address. Backups use TLS; the kernel's NBD driver has none. */}}
         - --peer-tls-name=ashlar-server
-        - --nbd-tls=off
+        - --nbd-tls=optional
         {{- end }}
         {{- if .Values.masterKey.secretName }}
         - --master-key=/etc/ashlar/keys/master.keys
