@@ -1,6 +1,6 @@
 # Generated from the Helm chart by ops/kubernetes/generate.
 # Replace the image localhost/ashlar with your own.
-# The permissions of the controller's sidecars. Ashlar itself does not use the Kubernetes API.
+# The permissions of the controller's sidecars. The driver itself reads claims and volumes, and creates events.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -159,6 +159,7 @@ spec:
             - --mode=controller
             - --endpoint=unix:///csi/csi.sock
             - --ready-file=/tmp/ready
+            - --service-account=/var/run/secrets/kubernetes.io/serviceaccount
           startupProbe:
             exec:
               command: [test, -e, /tmp/ready]
@@ -180,6 +181,7 @@ spec:
             - --timeout=60s
             - --leader-election
             - --default-fstype=ext4
+            - --extra-create-metadata
           resources:
             requests:
               cpu: 10m

@@ -12,7 +12,7 @@ image:
   pullSecrets: []
 
 tls:
-  # A Secret with tls.crt, tls.key and ca.crt. Enables mutual TLS for all traffic except NBD and NVMe.
+  # A Secret with tls.crt, tls.key and ca.crt. Enables mutual TLS for all traffic except the nodes' NBD and NVMe.
   secretName: ""
 
 masterKey:
@@ -81,6 +81,8 @@ node:
   loadModule: true
   # The maximum number of volumes per node; 0 means no limit.
   maxVolumes: 0
+  # Trims the mounted file systems at this interval, such as 1d, to free the space of deleted files. Default: never.
+  trimEvery: ""
   kubeletDir: /var/lib/kubelet
   javaOptions: ""
   resources:
@@ -89,6 +91,34 @@ node:
   nodeSelector: {}
   tolerations:
     - operator: Exists
+  podAnnotations: {}
+
+# Backups by storage class, and restores of claims. See the manual's page kubernetes-backups.md.
+backup:
+  # The store of classes that name none: s3://BUCKET/PREFIX, or a directory in 'volume'. Setting it starts the runners.
+  store: ""
+  # The volume of a directory store, such as 'nfs: {server: nas, path: /backups}'. The runners and the controller
+  # mount it at /mnt/backup, so all their nodes must see the same files.
+  volume: {}
+  # A Secret with backup.key, the key file of the stores. Without it, backups are not encrypted.
+  keySecretName: ""
+  # A Secret with environment variables for S3, such as AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION.
+  credentialsSecretName: ""
+  # Lets claims restore the backups of another namespace. For example: [{from: production, to: staging}]
+  allowRestore: []
+
+# The daemons that make scheduled backups, if backup.store is set.
+runner:
+  # Each makes one backup at a time. 0 leaves the backups to runners outside Kubernetes.
+  replicas: 1
+  javaOptions: ""
+  # The heap grows to 1 GiB while a store hangs.
+  resources:
+    requests: {cpu: 100m, memory: 512Mi}
+    limits: {memory: 1536Mi}
+  priorityClassName: ""
+  nodeSelector: {}
+  tolerations: []
   podAnnotations: {}
 
 # The management API and the console, at https://ashlar-api.NAMESPACE.svc:10881.
@@ -169,7 +199,7 @@ snapshotClass:
 # VolumeAttributesClasses by name, if the cluster has that API. For example: {slow: {iops: 500}}
 volumeAttributesClasses: {}
 
-# Mode cluster: a ServiceMonitor and a PrometheusRule with the alerts, each only if the cluster has its CRD.
+# A ServiceMonitor for the daemons, and in mode cluster a PrometheusRule with the alerts, each only if the cluster has its CRD.
 monitoring:
   enabled: true
   interval: 30s

@@ -143,12 +143,18 @@ securityContext:
     drop: [ALL]
 {{- end }}
 
-{{/* The settings that all Ashlar containers have. Arguments: the root context and the component's values. */}}
+{{/*
+The settings that all Ashlar containers have. Arguments: the root context, the component's values, and
+optionally a further entry of 'envFrom'.
+*/}}
 {{- define "ashlar.container" -}}
 {{ include "ashlar.image" (index . 0) }}
 envFrom:
   - configMapRef:
       name: ashlar
+  {{- range compact (slice . 2) }}
+  - {{ . }}
+  {{- end }}
 terminationMessagePolicy: FallbackToLogsOnError
 resources:
   {{- toYaml (index . 1).resources | nindent 2 }}

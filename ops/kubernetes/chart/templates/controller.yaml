@@ -1,3 +1,4 @@
+{{- $backup := (.Values.backup).store -}}
 # The controller plugin, one per cluster: the driver and the standard CSI sidecars that call it.
 apiVersion: apps/v1
 kind: Deployment
@@ -19,12 +20,16 @@ spec:
       {{- include "ashlar.podUser" . | nindent 6 }}
       containers:
         - name: driver
-          {{- include "ashlar.container" (list . .Values.controller) | nindent 10 }}
+          {{- include "ashlar.container" (list . .Values.controller (include "ashlar.backupCredentials" (list . true))) | nindent 10 }}
           command: [ashlar, csi]
           args:
             - --mode=controller
             - --endpoint=unix:///csi/csi.sock
             - --ready-file=/tmp/ready
+            - --service-account=/var/run/secrets/kubernetes.io/serviceaccount
+            {{- if $backup }}
+            {{- include "ashlar.backupArguments" . | nindent 12 }}
+            {{- end }}
             {{- if .Values.topology.enabled }}
             - --topology
             {{- end }}
@@ -46,8 +51,15 @@ spec:
             {{- if .Values.masterKey.secretName }}
             {{- include "ashlar.masterKeyMount" . | nindent 12 }}
             {{- end }}
+            {{- with include "ashlar.backupMounts" . | trim }}
+            {{- nindent 12 . }}
+            {{- end }}
         {{- $elected := list "--leader-election" }}
-        {{- $provisioner := append $elected "--default-fstype=ext4" }}
+        {{- $provisioner := concat $elected (list "--default-fstype=ext4" "--extra-create-metadata") }}
+        {{- if $backup }}
+        {{- /* A restored claim is bound at the next retry, which by default may take 5 minutes. */}}
+        {{- $provisioner = append $provisioner "--retry-interval-max=30s" }}
+        {{- end }}
         {{- if .Values.storageCapacity.enabled }}
         {{- $provisioner = concat $provisioner (list "--enable-capacity" "--capacity-ownerref-level=2") }}
         {{- end }}
@@ -81,6 +93,9 @@ spec:
       volumes:
         - name: socket
           emptyDir: {}
+        {{- with include "ashlar.backupVolumes" (list . true) | trim }}
+        {{- nindent 8 . }}
+        {{- end }}
         {{- if .Values.tls.secretName }}
         {{- include "ashlar.tlsVolume" . | nindent 8 }}
         {{- end }}

@@ -1,4 +1,5 @@
-{{- if and (eq .Values.mode "cluster") .Values.monitoring.enabled }}
+{{- $cluster := eq .Values.mode "cluster" }}
+{{- if and (or $cluster (include "ashlar.hasRunners" .)) .Values.monitoring.enabled }}
 {{- $labels := mergeOverwrite (include "ashlar.labels" "monitoring" | fromYaml) .Values.monitoring.labels }}
 {{- if .Capabilities.APIVersions.Has "monitoring.coreos.com/v1/ServiceMonitor" }}
 apiVersion: monitoring.coreos.com/v1
@@ -12,7 +13,7 @@ spec:
   jobLabel: app # the alerts expect the job ashlar-metadata
   selector:
     matchExpressions:
-      - {key: app, operator: In, values: [ashlar-metadata, ashlar-server]}
+      - {key: app, operator: In, values: [ashlar-metadata, ashlar-server, ashlar-runner]}
   endpoints:
     - port: metrics
       interval: {{ .Values.monitoring.interval }}
@@ -20,7 +21,7 @@ spec:
         # A pod's address changes at each restart, but its name does not.
         - {action: replace, sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance}
 {{- end }}
-{{- if .Capabilities.APIVersions.Has "monitoring.coreos.com/v1/PrometheusRule" }}
+{{- if and $cluster (.Capabilities.APIVersions.Has "monitoring.coreos.com/v1/PrometheusRule") }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule

@@ -7,7 +7,7 @@ metadata:
 spec:
   podSelector:
     matchExpressions:
-      - {key: app, operator: In, values: [ashlar-metadata, ashlar-server]}
+      - {key: app, operator: In, values: [ashlar-metadata, ashlar-server, ashlar-runner]}
   policyTypes: [Ingress]
   ingress:
     - from:

@@ -80,6 +80,9 @@ spec:
             {{- if $nvme }}
             - --attach=nvme
             {{- end }}
+            {{- with .Values.node.trimEvery }}
+            - --trim-every={{ . }}
+            {{- end }}
             {{- with .Values.node.maxVolumes }}
             - --max-volumes={{ int . }}
             {{- end }}

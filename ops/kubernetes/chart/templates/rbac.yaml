@@ -1,4 +1,4 @@
-# The permissions of the controller's sidecars. Ashlar itself does not use the Kubernetes API.
+# The permissions of the controller's sidecars. The driver itself reads claims and volumes, and creates events.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -21,7 +21,7 @@ server:
   tolerations: [{key: storage, operator: Exists}]
   podAnnotations: {example.com/owner: storage}
 controller: {nodeSelector: {role: control}, javaOptions: -Xmx256m}
-node: {attach: fuse, maxVolumes: 100, kubeletDir: /var/lib/k0s/kubelet}
+node: {attach: fuse, maxVolumes: 100, trimEvery: 1d, kubeletDir: /var/lib/k0s/kubelet}
 topology: {enabled: true}
 storageCapacity: {enabled: true}
 healthMonitor: {enabled: true}
@@ -33,6 +33,13 @@ storageClass:
 volumeAttributesClasses: {slow: {iops: 500, bandwidth: 10MiB}}
 monitoring: {labels: {release: prometheus}}
 networkPolicy: {enabled: true, nodeCIDRs: [10.0.0.0/24]}
+backup:
+  store: /mnt/backup/ashlar
+  volume: {nfs: {server: nas.example, path: /backups}}
+  keySecretName: backup-key
+  credentialsSecretName: s3
+  allowRestore: [{from: production, to: staging}]
+runner: {replicas: 2, javaOptions: -Dashlar.log=DEBUG}
 api:
   enabled: true
   secretName: api-https

@@ -206,7 +206,7 @@ class ChartIT {
             started.add(words[0]);
         }
         assertEquals(
-                List.of("api", "csi", "csi", "metadata", "server"),
+                List.of("api", "csi", "csi", "metadata", "runner", "server"),
                 started.stream().sorted().toList());
     }
 
@@ -223,9 +223,9 @@ class ChartIT {
             assertTrue(main.has("startupProbe"), main::toString);
             secrets.addAll(pod.get("volumes").findValues("secret"));
         }
-        // TLS for all five, master keys for the servers, the controller and the API, the sidecar's
-        // TLS, and the API's certificate and backup key.
-        assertEquals(11, secrets.size());
+        // TLS for all six, master keys for the servers, the controller and the API, the sidecar's
+        // TLS, the API's certificate, and backup keys for the API, the controller and the runners.
+        assertEquals(14, secrets.size());
         secrets.forEach(secret -> assertEquals(0440, secret.path("defaultMode").asInt()));
     }
 
@@ -247,6 +247,49 @@ class ChartIT {
             assertEquals("/healthz", container.at("/" + probe + "/httpGet/path").asText());
             assertEquals("HTTPS", container.at("/" + probe + "/httpGet/scheme").asText());
         }
+    }
+
+    @Test
+    void aStoreStartsRunnersThatReachItAsTheControllerDoes() {
+        assertFalse(
+                render(CLUSTER, "--set=backup=null,runner=null").toString().contains("backup-"));
+        String s3 =
+                "--set=backup.store=s3://b/p,backup.keySecretName=key,backup.credentialsSecretName=s3";
+        for (List<JsonNode> objects :
+                List.of(render(DRIVER, s3, ALL_APIS), render(ALL_FEATURES, ALL_APIS))) {
+            JsonNode runner =
+                    find(objects, "Deployment", "ashlar-runner")
+                            .at("/spec/template/spec/containers/0");
+            JsonNode controller =
+                    find(objects, "Deployment", "ashlar-controller")
+                            .at("/spec/template/spec/containers/0");
+            assertFalse(backupMounts(runner).isEmpty());
+            assertEquals(backupMounts(runner), backupMounts(controller));
+            for (JsonNode container : List.of(runner, controller)) {
+                assertEquals("s3", container.at("/envFrom/1/secretRef/name").asText());
+            }
+            assertTrue(controller.at("/envFrom/1/secretRef/optional").asBoolean());
+            assertEquals(
+                    "metrics",
+                    find(objects, "Service", "ashlar-runner").at("/spec/ports/0/name").asText());
+            assertTrue(
+                    find(objects, "ServiceMonitor", "ashlar").toString().contains("ashlar-runner"));
+        }
+        // With certificates, runners insist on TLS, which the nodes cannot use.
+        assertTrue(
+                find(render(ALL_FEATURES, ALL_APIS), "StatefulSet", "ashlar-server")
+                        .toString()
+                        .contains("--nbd-tls=optional"));
+        assertFalse(
+                render(DRIVER, s3, "--set=runner.replicas=0").toString().contains("ashlar-runner"));
+    }
+
+    private static List<JsonNode> backupMounts(JsonNode container) {
+        return container
+                .get("volumeMounts")
+                .valueStream()
+                .filter(mount -> mount.get("name").asText().startsWith("backup-"))
+                .toList();
     }
 
     @Test
@@ -486,6 +529,15 @@ class ChartIT {
                     driver  | storageClass.parameters.encrypted=true    | masterKey.secretName
                     driver  | volumeAttributesClasses.a.encrypted=true  | encrypted
                     driver  | snapshotMetadata.enabled=true             | snapshotMetadata.secretName
+                    driver  | backup.store=/var/backups                 | backup.store
+                    driver  | backup.store=/mnt/backup                  | backup.volume
+                    driver  | backup.keySecretName=key                  | backup.store
+                    driver  | storageClass.parameters.backupEvery=1d    | backup.store
+                    driver  | storageClass.parameters.snapshotEvery=1h  | snapshotKeep
+                    driver  | storageClass.parameters.backupKeep=3      | needs backupEvery
+                    driver  | node.trimEvery=daily                      | node.trimEvery
+                    driver  | backup.store=s3://b,runner.resources.limits.memory=1Gi | 1280Mi
+                    driver  | backup.store=s3://b,runner=null           | --reset-then-reuse-values
                     driver  | api.enabled=true                          | api.secretName
                     driver  | api.backupStores.a=/var/backups           | api.backupStores
                     none    | mode=driver                               | metadata.addresses

@@ -1,0 +1,48 @@
+{{- /* The checks of the backup values that values.schema.json cannot express. This file renders nothing. */}}
+{{- $backup := .Values.backup | default dict }}
+{{- $parameters := .Values.storageClass.create | ternary .Values.storageClass.parameters dict }}
+
+{{- if $backup.store }}
+  {{- if not .Values.runner }}
+    {{- fail "backup.store needs the values of 'runner': upgrade with --reset-then-reuse-values" }}
+  {{- end }}
+  {{- range $name, $store := dict "backup.store" $backup.store "storageClass.parameters.backupStore" $parameters.backupStore }}
+    {{- if and (hasPrefix "/" (toString $store)) (not $backup.volume) }}
+      {{- fail (printf "%s is a directory, so it needs backup.volume" $name) }}
+    {{- end }}
+  {{- end }}
+  {{- range list "emptyDir" "ephemeral" }}
+    {{- if hasKey ($backup.volume | default dict) . }}
+      {{- fail (printf "backup.volume cannot be %s, because the backups would be deleted with the pod" .) }}
+    {{- end }}
+  {{- end }}
+  {{- range list "runner" "controller" }}
+    {{- $values := get $.Values . }}
+    {{- $limit := (($values.resources).limits).memory }}
+    {{- if and $limit (lt (include "ashlar.bytes" $limit | int64) 1342177280) (not (contains "-Xmx" (toString $values.javaOptions))) }}
+      {{- fail (printf "%s.resources.limits.memory is %v, but with backup.store its heap grows to 1 GiB: allow at least 1280Mi" . $limit) }}
+    {{- end }}
+  {{- end }}
+{{- else }}
+  {{- range list "volume" "keySecretName" "credentialsSecretName" "allowRestore" }}
+    {{- if get $backup . }}
+      {{- fail (printf "backup.%s needs backup.store" .) }}
+    {{- end }}
+  {{- end }}
+  {{- if or $parameters.backupEvery $parameters.backupStore }}
+    {{- fail "storageClass.parameters.backupEvery and backupStore need backup.store" }}
+  {{- end }}
+{{- end }}
+
+{{- range $name, $_ := $parameters }}
+  {{- $kind := regexFind "^(snapshot|backup)" $name }}
+  {{- if and $kind (ne $name "backupStore") (not (hasKey $parameters (print $kind "Every"))) }}
+    {{- fail (printf "storageClass.parameters.%s needs %sEvery" $name $kind) }}
+  {{- end }}
+{{- end }}
+{{- if and $parameters.snapshotEvery (not (has (int $parameters.snapshotKeep) (untilStep 1 201 1))) }}
+  {{- fail "storageClass.parameters.snapshotEvery needs a snapshotKeep from 1 to 200" }}
+{{- end }}
+{{- if and $parameters.backupEvery (eq (toString $parameters.encrypted) "true") (not $backup.keySecretName) }}
+  {{- fail "the backups of encrypted volumes need backup.keySecretName" }}
+{{- end }}
