@@ -18,7 +18,8 @@ from .api import Api
 from .release import IMAGE_ARCHIVE, Release, prepare_images
 from .scenarios import SCENARIOS
 
-importlib.import_module(".operations", __package__)  # adds its scenarios
+for module in (".operations", ".backups"):
+    importlib.import_module(module, __package__)  # adds its scenarios
 
 DEBIAN_PACKAGES = {
     "/usr/bin/containerd": "containerd", "/usr/sbin/runc": "runc", "/usr/bin/etcd": "etcd-server",

@@ -34,13 +34,18 @@ class Driver:
         return Message(stub(encode(*fields), timeout=limit, wait_for_ready=True))
 
 
-def reconcile(api: Api, resource: str, action: Callable[[Object], None]) -> None:
-    """Starts a thread that applies the action to all objects, after each change and regularly."""
+def reconcile(api: Api, resource: str, action: Callable[[Object], None],
+              remembered: Callable[[], dict[str, Object]] = dict) -> None:
+    """Starts a thread that applies the action to all objects, after each change and regularly.
+
+    It is also applied to the remembered objects, by UID, after they were deleted.
+    """
     def loop() -> None:
         while True:
             try:
                 listing = api.get(resource)
-                for item in listing.get("items", []):
+                listed = {item["metadata"]["uid"]: item for item in listing.get("items", [])}
+                for item in (remembered() | listed).values():
                     try:
                         action(item)
                     except (OSError, LookupError, grpc.RpcError) as failure:

@@ -26,6 +26,8 @@ UNITS = {"": 1, "k": 10**3, "M": 10**6, "G": 10**9, "Ki": 1 << 10, "Mi": 1 << 20
 ACCESSIBILITY_CONSTRAINTS = 2
 PUBLISH_READONLY, SINGLE_NODE_MULTI_WRITER = 8, 13
 CONTROLLER_CAPABILITIES = "Controller/ControllerGetCapabilities"
+# After these errors, the provisioner repeats a call even if its claim was deleted.
+NOT_FINAL = ("ABORTED", "CANCELLED", "DEADLINE_EXCEEDED", "UNAVAILABLE")
 
 
 def size(quantity: str) -> int:
@@ -62,6 +64,8 @@ def node_affinity(volume: Message) -> Object | None:
 
 
 def provisioner(api: Api, driver: Driver, options: argparse.Namespace) -> None:
+    in_progress: dict[str, Object] = {}
+
     def source(claim: Object) -> list[tuple[int, Value]]:
         origin, namespace = claim["spec"].get("dataSource"), claim["metadata"]["namespace"]
         if not origin:
@@ -77,6 +81,7 @@ def provisioner(api: Api, driver: Driver, options: argparse.Namespace) -> None:
     def provision(claim: Object) -> None:
         spec, volume = claim["spec"], f"pvc-{claim['metadata']['uid']}"
         annotations = claim["metadata"].get("annotations", {})
+        in_progress.pop(claim["metadata"]["uid"], None)
         if (annotations.get("volume.kubernetes.io/storage-provisioner") != driver.name
                 or spec.get("volumeName") or api.get(f"persistentvolumes/{volume}")):
             return
@@ -97,6 +102,8 @@ def provisioner(api: Api, driver: Driver, options: argparse.Namespace) -> None:
                 (3, use), (4, parameters), *source(claim),
                 *required_topology(api, driver)).message(1)
         except grpc.RpcError as failure:
+            if failure.code().name in NOT_FINAL:
+                in_progress[owner["uid"]] = claim
             now = datetime.datetime.now(datetime.timezone.utc).strftime("%FT%TZ")
             api.create("events", {
                 "metadata": {"generateName": f"{name(claim)}."}, "involvedObject": owner,
@@ -128,7 +135,7 @@ def provisioner(api: Api, driver: Driver, options: argparse.Namespace) -> None:
             driver.call("Controller/DeleteVolume", (1, volume["spec"]["csi"]["volumeHandle"]))
             api.delete(f"persistentvolumes/{name(volume)}")
 
-    reconcile(api, "persistentvolumeclaims", provision)
+    reconcile(api, "persistentvolumeclaims", provision, in_progress.copy)
     reconcile(api, "persistentvolumes", delete)
 
 

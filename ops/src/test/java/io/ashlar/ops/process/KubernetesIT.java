@@ -37,6 +37,16 @@ class KubernetesIT {
                     "upgrade-from-release",
                     "no-nbd-module");
 
+    /** These leave a runner installed, which the other scenarios do not expect. */
+    private static final List<String> LAST =
+            TestForm.choose(
+                    List.of("backup-examples"),
+                    List.of(
+                            "backup-examples",
+                            "backup-by-label",
+                            "missing-backup-store",
+                            "restore-into-new-cluster"));
+
     @Test
     void theChartServesPodsThroughRestarts() {
         Program.require(
@@ -52,6 +62,7 @@ class KubernetesIT {
 
         List<String> scenarios = new ArrayList<>(SHORT_FORM);
         scenarios.addAll(TestForm.choose(List.of(), FULL_FORM_ONLY));
+        scenarios.addAll(LAST);
         List<String> command = new ArrayList<>(scenarios);
         command.addFirst(Path.of("kubernetes-test").toAbsolutePath().toString());
         String printed = Program.run(LIMIT, command.toArray(String[]::new));
