@@ -1,5 +1,6 @@
 package io.ashlar.ops.backup;
 
+import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.objects.Compression;
@@ -19,13 +20,15 @@ import javax.crypto.spec.GCMParameterSpec;
  * Encodes and decodes packs, the objects that hold a backup's data and maps. A pack is a header
  * followed by frames. Each frame is compressed, and then either encrypted with AES-GCM or followed
  * by a checksum. The nonce is the frame's offset and the pack's name is authenticated, so one
- * encrypted frame cannot be substituted for another.
+ * encrypted frame cannot be substituted for another. The header of an unencrypted pack has a hash
+ * of its name.
  */
 final class PackForm {
 
     static final int HEADER_BYTES = 40;
 
     private static final long MAGIC = 0x4153_4842_4143_4b31L; // ASHBACK1
+    private static final long NAMED = 0x4153_484e_414d_4531L; // ASHNAME1
     private static final int SALT_BYTES = 32;
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BITS = 128;
@@ -41,8 +44,27 @@ final class PackForm {
         this.key = key;
     }
 
-    /** Returns the header of a new pack, with a random salt. */
-    byte[] header() {
+    /**
+     * Returns the header of a new pack. Without a key it needs no salt, and identifies the pack.
+     */
+    byte[] header(String pack) {
+        return key.isEmpty() ? namedHeader(pack) : saltedHeader();
+    }
+
+    private static byte[] namedHeader(String pack) {
+        byte[] hash = Sha256.digest().digest(pack.getBytes(StandardCharsets.UTF_8));
+        ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).putLong(MAGIC).putLong(NAMED);
+        return header.put(hash, 0, header.remaining()).array();
+    }
+
+    /** Whether a header was written for another pack. Earlier releases wrote a random salt. */
+    private static boolean isOfOtherPack(byte[] header, String pack) {
+        return header.length >= HEADER_BYTES
+                && ByteBuffer.wrap(header).getLong(Long.BYTES) == NAMED
+                && !Arrays.equals(header, 0, HEADER_BYTES, namedHeader(pack), 0, HEADER_BYTES);
+    }
+
+    private byte[] saltedHeader() {
         byte[] salt = new byte[SALT_BYTES];
         random.nextBytes(salt);
         return ByteBuffer.allocate(HEADER_BYTES).putLong(MAGIC).put(salt).array();
@@ -50,7 +72,7 @@ final class PackForm {
 
     /** Encodes an object that consists of a header and one frame. */
     byte[] sealObject(String name, byte[] raw) {
-        byte[] header = header();
+        byte[] header = saltedHeader();
         byte[] frame = seal(header, name, HEADER_BYTES, compress(raw));
         return ByteBuffer.allocate(header.length + frame.length).put(header).put(frame).array();
     }
@@ -119,6 +141,11 @@ final class PackForm {
             throw damaged(place);
         }
         if (key.isEmpty()) {
+            if (isOfOtherPack(header, place.pack())) {
+                throw new StorageException(
+                        ErrorCode.CORRUPT,
+                        place.pack() + " is damaged, or was replaced by another object");
+            }
             int length = sealed.length - CHECKSUM_BYTES;
             if (length < 0 || ByteBuffer.wrap(sealed).getInt(length) != checksum(sealed, length)) {
                 throw damaged(place);

@@ -33,7 +33,7 @@ final class PackWriter {
     Place add(byte[] compressed) {
         if (isEmpty()) {
             name = store.packs() + prefix + "-" + lengths.size();
-            pending.add(store.form().header());
+            pending.add(store.form().header(name));
             length = PackForm.HEADER_BYTES;
         }
         byte[] sealed = store.form().seal(pending.getFirst(), name, length, compressed);

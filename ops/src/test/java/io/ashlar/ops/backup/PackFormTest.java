@@ -9,6 +9,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -36,7 +37,7 @@ class PackFormTest {
     @ValueSource(strings = {"", "a secret"})
     void everyDamageIsSeen(String secret) {
         PackForm form = form(secret);
-        byte[] header = form.header();
+        byte[] header = form.header("db/packs/1");
         byte[] sealed = form.seal(header, "db/packs/1", 40, form.compress(TEXT));
         Place place = new Place("db/packs/1", 40, sealed.length);
         assertArrayEquals(TEXT, form.open(header, place, sealed));
@@ -53,10 +54,21 @@ class PackFormTest {
     @ValueSource(strings = {"db/packs/2", "db/packs/1"})
     void anEncryptedFrameCannotStandElsewhere(String pack) {
         PackForm form = form("a secret");
-        byte[] header = form.header();
+        byte[] header = form.header("db/packs/1");
         byte[] sealed = form.seal(header, "db/packs/1", 40, form.compress(TEXT));
         damaged(form, header, new Place(pack, 41, sealed.length), sealed);
         damaged(form("another"), header, new Place("db/packs/1", 40, sealed.length), sealed);
         assertFalse(new String(sealed, StandardCharsets.ISO_8859_1).contains("many"));
+    }
+
+    @Test
+    void anUnencryptedPackIsValidOnlyUnderItsNameUnlessAnEarlierReleaseWroteIt() {
+        PackForm form = form("");
+        byte[] header = form.header("db/packs/1");
+        byte[] sealed = form.seal(header, "db/packs/1", 40, form.compress(TEXT));
+        Place elsewhere = new Place("db/packs/2", 40, sealed.length);
+        damaged(form, header, elsewhere, sealed);
+        byte[] salted = form("a secret").header("db/packs/1");
+        assertArrayEquals(TEXT, form.open(salted, elsewhere, sealed));
     }
 }
