@@ -99,6 +99,9 @@ public final class JobScheduler {
                 .flatMap(runner -> tables.jobs().get(runner.job()).stream())
                 .forEach(job -> stores.put(job.state().runner(), job.task().store()));
         for (JobRow job : waiting) {
+            if (idle.isEmpty()) {
+                break;
+            }
             // A store that hangs must not block both sessions of a runner.
             String store = job.task().store();
             List<RunnerRow> eligible =
