@@ -2,6 +2,7 @@ package io.ashlar.ops.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class SharedStoresTest {
     private static final Duration FOREVER = Duration.ofHours(1);
+    private static final Duration HANG = Duration.ofSeconds(30);
 
     private final MemoryStore objects = new MemoryStore();
     private final List<String> writes = new CopyOnWriteArrayList<>();
@@ -39,7 +41,11 @@ class SharedStoresTest {
     }
 
     private static void awaitNoneUnresponsive(SharedStores stores) throws InterruptedException {
+        long startNanos = System.nanoTime();
         while (stores.unresponsive() > 0) {
+            assertTrue(
+                    System.nanoTime() - startNanos < HANG.toNanos(),
+                    "the store still counts as unresponsive");
             Thread.sleep(1);
         }
     }
