@@ -25,7 +25,10 @@ public final class StoreActivity implements InterceptedStore.Interceptor {
         this.nanos = nanos;
     }
 
-    /** Returns the activity of the current thread's job. Outside a job, nobody observes it. */
+    /**
+     * Returns the activity of the current thread's job. Outside a job, it returns a new one that no
+     * daemon reads.
+     */
     public static StoreActivity current() {
         return CURRENT.isBound() ? CURRENT.get() : new StoreActivity(System::nanoTime);
     }
