@@ -202,6 +202,24 @@ tests:
     eval_time: 70m
     exp_samples: [{labels: '{alertname="AshlarBackupFailing", volume="db"}', value: 1}]
 
+- name: restore drills fail and become overdue, and the errors of their temporary volumes do not count
+  interval: 1m
+  input_series:
+  - {series: 'ashlar_drill_overdue{volume="db"}', values: '1x80'}
+  - {series: 'ashlar_drill_overdue{volume="log"}', values: '0x80'}
+  - {series: 'ashlar_drill_failing{volume="db"}', values: '0x80'}
+  - {series: 'ashlar_drill_failing{volume="log"}', values: '1x80'}
+  - {series: 'ashlar_volume_request_failures_total{volume="_drill-1", instance="a:1"}', values: '0+1x80'}
+  promql_expr_test:
+  - expr: 'count by (alertname, volume) (ALERTS{alertstate="firing"})'
+    eval_time: 10m
+    exp_samples: [{labels: '{alertname="AshlarRestoreDrillOverdue", volume="db"}', value: 1}]
+  - expr: 'count by (alertname, volume) (ALERTS{alertstate="firing"})'
+    eval_time: 70m
+    exp_samples:
+    - {labels: '{alertname="AshlarRestoreDrillOverdue", volume="db"}', value: 1}
+    - {labels: '{alertname="AshlarRestoreDrillFailing", volume="log"}', value: 1}
+
 - name: backups are scheduled and no runner is alive
   interval: 15s
   input_series:

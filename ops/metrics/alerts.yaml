@@ -85,6 +85,7 @@ groups:
       or ((ashlar_volume_request_failures_total > 0
       unless last_over_time(ashlar_volume_request_failures_total[2m] offset 5m))
       and on (instance) last_over_time(process_start_time_seconds[2m] offset 5m)))
+      unless on (volume) ashlar_volume_request_failures_total{volume=~"_drill-.*"}
     for: 1m
     labels: {severity: critical}
     annotations:
@@ -347,6 +348,24 @@ groups:
     annotations:
       summary: "the backup schedule of volume {{ $labels.volume }} has reported an error for an hour"
       command: ashlar backup schedules
+  - alert: AshlarRestoreDrillOverdue
+    # Also fires if no drill has ever succeeded, and while no runner is alive.
+    expr: max by (volume) (ashlar_drill_overdue) == 1
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "no restore drill of volume {{ $labels.volume }} has succeeded for two periods"
+      description: Its drills fail, take longer than the period, or wait for a backup or a runner.
+      command: ashlar backup schedules
+  - alert: AshlarRestoreDrillFailing
+    # The first retries follow within minutes.
+    expr: max by (volume) (ashlar_drill_failing) == 1
+    for: 1h
+    labels: {severity: warning}
+    annotations:
+      summary: "the last restore drill of volume {{ $labels.volume }} has failed"
+      description: Its newest backup may not be restorable.
+      command: ashlar status
   - alert: AshlarNoRunner
     expr: max(ashlar_cluster_runners_alive) == 0 and max(ashlar_cluster_backup_schedules) > 0
     for: 5m

@@ -69,6 +69,12 @@ rules:
   labels: {volume: "$1"}
   type: GAUGE
   cache: true
+- pattern: '^ashlar<type=drill, name="(.+)"><>(\w+): '
+  attrNameSnakeCase: true
+  name: ashlar_drill_$2
+  labels: {volume: "$1"}
+  type: GAUGE
+  cache: true
 - pattern: '^ashlar<type=backup, name="(.+)"><>(\w+): '
   attrNameSnakeCase: true
   name: ashlar_backup_$2

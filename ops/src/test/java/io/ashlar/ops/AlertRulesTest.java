@@ -28,6 +28,7 @@ class AlertRulesTest {
                     Map.entry(Problem.UNREACHABLE, "AshlarPeerUnreachable"),
                     Map.entry(Problem.SLOW_DEVICE, "AshlarDeviceSlow"),
                     Map.entry(Problem.BACKUP, "AshlarBackupFailing"),
+                    Map.entry(Problem.DRILL, "AshlarRestoreDrillFailing"),
                     Map.entry(Problem.NO_RUNNER, "AshlarNoRunner"),
                     Map.entry(Problem.PEERS, "AshlarMetadataPeerDown"),
                     Map.entry(Problem.MAINTENANCE_EXPIRED, "AshlarMaintenanceExpired"));

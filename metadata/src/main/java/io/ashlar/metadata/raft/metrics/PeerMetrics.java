@@ -66,6 +66,7 @@ public final class PeerMetrics implements Export {
     private final Instances<ClusterSample> clusters;
     private final Instances<ServerSample> servers;
     private final Instances<BackupSample> backups;
+    private final Instances<DrillSample> drills;
     private final Instances<TokenSample> tokens;
     private final SpaceMetrics space;
     private final Instances<ProblemSample> problems;
@@ -91,6 +92,7 @@ public final class PeerMetrics implements Export {
         this.clusters = new Instances<>(metrics, "cluster", ClusterSample.class);
         this.servers = new Instances<>(metrics, "server", ServerSample.class);
         this.backups = new Instances<>(metrics, "backup", BackupSample.class);
+        this.drills = new Instances<>(metrics, "drill", DrillSample.class);
         this.tokens = new Instances<>(metrics, "token", TokenSample.class);
         this.space = new SpaceMetrics(metrics);
         this.problems = new Instances<>(metrics, "problem", ProblemSample.class);
@@ -152,6 +154,8 @@ public final class PeerMetrics implements Export {
             servers.update(state.leading ? tables.read(ServerSample::of) : Map.of());
             tokens.update(state.leading ? tables.read(TokenSample::of) : Map.of());
             long now = System.currentTimeMillis();
+            drills.update(
+                    state.leading ? tables.read(view -> DrillSample.of(view, now)) : Map.of());
             backups.update(
                     state.leading ? tables.read(view -> BackupSample.of(view, now)) : Map.of());
         }
