@@ -93,7 +93,16 @@ public final class TableCopy {
                     add("selected volume", tables.table(Schema.SELECTED), r.volume(), r);
             case TableRow.Runner(var r) -> add("runner", tables.runners(), r.id(), r);
             case TableRow.Backup(var r) -> add("backup", tables.backups(), r.volume(), r);
-            case TableRow.Drill(var r) -> add("drill", tables.table(Schema.DRILLS), r.job(), r);
+            case TableRow.Drill(var r) -> {
+                add("drill", tables.table(Schema.DRILLS), r.job(), r);
+                r.run()
+                        .ifPresent(run ->
+                                add(
+                                        "the drill of runner",
+                                        tables.table(Schema.RUNNING_DRILLS),
+                                        run.runner(),
+                                        r.job()));
+            }
             case TableRow.Rewrite(var r) -> add("rewrite", tables.rewrites(), r.volume(), r);
             case TableRow.Request(var id, var made) -> add("request", tables.requests(), id, made);
         }

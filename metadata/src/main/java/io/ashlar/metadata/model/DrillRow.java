@@ -29,7 +29,8 @@ public record DrillRow(
 
     /** Returns a row whose first drill starts as soon as the schedule has a backup. */
     public static DrillRow created(long job, Optional<Period> every, long atMillis) {
-        return new DrillRow(job, every, JobState.created(atMillis), 0, "", Optional.empty());
+        JobState state = new JobState(0, 0, "", every.isEmpty(), atMillis, 0, 0, 0, "");
+        return new DrillRow(job, every, state, 0, "", Optional.empty());
     }
 
     /** Returns the drill that is in progress, if there is one. */

@@ -491,7 +491,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             due.addAll(schedules.due(view, observed.reports(), System.currentTimeMillis(), now));
             due.addAll(SelectorSync.due(view));
             due.addAll(jobs.due(view, observed.nowMillis(), now));
-            due.addAll(DrillSpace.due(view, observed.reports()));
+            due.addAll(DrillSpace.due(view, observed));
             due.addAll(MaintenanceExpiry.due(view, observed.nowMillis()));
             due.addAll(slowDevices.due(view, now));
             problemLogger.poll(() -> Reader.problems(view, observed), System::nanoTime);

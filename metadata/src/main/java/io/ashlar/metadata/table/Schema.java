@@ -429,6 +429,14 @@ public final class Schema {
     public static final TableSpec<String, Long> KEY_USE =
             declare("key_use", KeyFormat.TEXT, KeyFormat.NUMBER.layout(), StorageFormat.ORIGINAL);
 
+    /** Maps a runner to the job whose drill it runs: an index over {@link #DRILLS}. */
+    public static final TableSpec<Long, Long> RUNNING_DRILLS =
+            declare(
+                    "running_drills",
+                    KeyFormat.NUMBER,
+                    KeyFormat.NUMBER.layout(),
+                    StorageFormat.SCHEDULE_OPTIONS);
+
     /** Maps the id of a backup schedule to its restore drills. */
     public static final TableSpec<Long, DrillRow> DRILLS =
             declare(

@@ -44,7 +44,7 @@ enum PeriodicTask {
                                     c.tables, c.group().observed().reports(), c.millis, c.nanos);
                     case SELECTORS -> SelectorSync.due(c.tables);
                     case JOBS -> c.jobs.due(c.tables, c.millis, c.nanos);
-                    case DRILL_SPACE -> DrillSpace.due(c.tables, c.group().observed().reports());
+                    case DRILL_SPACE -> DrillSpace.due(c.tables, c.group().observed());
                     case MAINTENANCE -> MaintenanceExpiry.due(c.tables, c.millis);
                     case SLOW_DEVICES -> c.slowDevices.due(c.tables, c.nanos);
                 };

@@ -1335,6 +1335,7 @@ public final class Samples {
         tables.table(Schema.SCHEDULE_COUNTS).put("jobs", 3L);
         tables.runners().put(RUNNER.id(), RUNNER);
         tables.table(Schema.DRILLS).put(DRILL.job(), DRILL);
+        tables.table(Schema.RUNNING_DRILLS).put(DRILL_RUN.runner(), DRILL.job());
         tables.backups().put(VOLUME, BACKUP);
         tables.formerNames().put("old", VOLUME);
         tables.table(Schema.KEY_USE).put("2026:0123456789abcdef", 3L);

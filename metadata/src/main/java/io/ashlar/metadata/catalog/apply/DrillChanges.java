@@ -109,6 +109,7 @@ final class DrillChanges {
 
     /** Removes the drills of a job. */
     static void forget(Tables tables, long job) {
+        unindex(tables, job);
         tables.table(Schema.DRILLS)
                 .get(job)
                 .ifPresent(row ->
@@ -133,6 +134,16 @@ final class DrillChanges {
     }
 
     private static void put(Tables tables, DrillRow row) {
+        unindex(tables, row.job());
         tables.table(Schema.DRILLS).put(row.job(), row);
+        row.run()
+                .ifPresent(run -> tables.table(Schema.RUNNING_DRILLS).put(run.runner(), run.job()));
+    }
+
+    private static void unindex(Tables tables, long job) {
+        tables.table(Schema.DRILLS)
+                .get(job)
+                .flatMap(DrillRow::run)
+                .ifPresent(run -> tables.table(Schema.RUNNING_DRILLS).remove(run.runner()));
     }
 }

@@ -55,12 +55,17 @@ public final class DrillLists {
         return new Answer.Drills(next, next.stream().map(row -> job(tables, row)).toList());
     }
 
-    /** The drill that last started earliest goes first, so that none starves. */
+    /**
+     * Requested drills go first, and then the one that last started earliest, so that none starves.
+     */
     private static Optional<DrillRow> mostDue(TablesView tables, RunnerRow runner, long now) {
         return tables.table(Schema.DRILLS).rows().stream()
                 .filter(row -> !row.state().running() && isDue(row, runner, now))
+                .sorted(
+                        Comparator.comparing((DrillRow row) -> !row.state().requested())
+                                .thenComparingLong(row -> row.state().startedMillis()))
                 .filter(row -> job(tables, row).state().succeededMillis() != 0)
-                .min(Comparator.comparingLong(row -> row.state().startedMillis()));
+                .findFirst();
     }
 
     private static boolean isDue(DrillRow row, RunnerRow runner, long now) {
@@ -69,7 +74,7 @@ public final class DrillLists {
             return state.requested();
         }
         if (state.failures() == 0) {
-            return hasPassed(row.periodMillis(), state.startedMillis(), now);
+            return state.epoch() == 0 || hasPassed(row.periodMillis(), state.startedMillis(), now);
         }
         long delay =
                 Math.min(

@@ -14,6 +14,7 @@ import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.catalog.rules.VolumeNames;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ServerReport;
@@ -130,6 +131,7 @@ public final class Problems {
         problems.addAll(FillingDevices.find(tables, leader));
         problems.addAll(SpareCapacity.find(tables, leader));
         problems.addAll(new HostHealth(tables, leader).problems());
+        problems.removeIf(problem -> DrillVolume.isName(problem.subject()));
         return problems;
     }
 

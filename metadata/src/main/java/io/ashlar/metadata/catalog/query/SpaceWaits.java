@@ -12,6 +12,7 @@ import io.ashlar.metadata.catalog.rules.Placement;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.catalog.rules.VolumeNames;
 import io.ashlar.metadata.model.DeviceMirror;
+import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.Problem;
@@ -29,7 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Describes the repairs, resyncs and flattens that wait for space, one for each volume. */
-final class SpaceWaits {
+public final class SpaceWaits {
 
     /** The most extents to check among the unsettled ones, and on unreachable devices. */
     private static final int MAX_CHECKED_EXTENTS = 256;
@@ -69,6 +70,18 @@ final class SpaceWaits {
                 .sorted(Comparator.comparing(Problem::subject))
                 .limit(MAX_PROBLEMS)
                 .toList();
+    }
+
+    /** Whether the repair of a user's volume finds no space. */
+    public static boolean repairWaits(TablesView tables, LeaderView leader) {
+        SpaceWaits waits =
+                new SpaceWaits(tables, leader, new Availability(tables, leader.cutOff()));
+        List<ExtentRow> lacking = waits.lackingMirrors();
+        if (!lacking.isEmpty()) {
+            waits.addRepairs(lacking, SpaceRule.of(tables, leader));
+        }
+        return waits.found.values().stream()
+                .anyMatch(problem -> !DrillVolume.isName(problem.subject()));
     }
 
     private void addResyncs(ServerReport report) {

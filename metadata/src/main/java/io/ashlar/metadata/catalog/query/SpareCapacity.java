@@ -64,7 +64,7 @@ final class SpareCapacity {
         this.tables = tables;
         this.lost = lost;
         this.placement = Placement.over(tables, leader);
-        this.space = SpaceRule.of(tables, leader);
+        this.space = SpaceRule.of(tables, leader).withoutDrills();
         this.targets = new CopyTargets(placement, space);
     }
 

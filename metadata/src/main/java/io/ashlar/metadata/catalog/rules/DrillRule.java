@@ -33,11 +33,18 @@ public final class DrillRule {
                 .filter(row -> row.run().equals(Optional.of(run)));
     }
 
+    /** Returns the drills in progress. */
+    public static List<DrillRow> running(TablesView tables) {
+        return tables.table(Schema.RUNNING_DRILLS).rows().stream()
+                .map(job -> tables.table(Schema.DRILLS).get(job).orElseThrow())
+                .toList();
+    }
+
     /** Returns the drill that a runner has claimed. */
     public static Optional<DrillRow> ofRunner(TablesView tables, long runner) {
-        return tables.table(Schema.DRILLS).rows().stream()
-                .filter(row -> row.state().running() && row.state().runner() == runner)
-                .findFirst();
+        return tables.table(Schema.RUNNING_DRILLS)
+                .get(runner)
+                .flatMap(tables.table(Schema.DRILLS)::get);
     }
 
     /** Returns the row of a drill if that drill is the next one, and its runner is free. */
@@ -62,7 +69,7 @@ public final class DrillRule {
 
     /** Returns the temporary volumes of all drills. */
     public static Set<VolumeId> volumes(TablesView tables) {
-        return tables.table(Schema.DRILLS).rows().stream()
+        return running(tables).stream()
                 .flatMap(row -> row.volume().stream())
                 .map(DrillVolume::id)
                 .collect(Collectors.toSet());

@@ -15,7 +15,6 @@ import io.ashlar.metadata.model.ServerReport.DeviceSpace;
 import io.ashlar.metadata.model.SpaceDemand;
 import io.ashlar.metadata.model.SpaceLimits;
 import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -72,8 +71,8 @@ public final class SpaceRule {
         }
         if (!spaces.isEmpty()) {
             reserveRewrites(Set.copyOf(asking.map(VolumeRow::extents).orElse(List.of())));
-            tables.table(Schema.DRILLS)
-                    .scan((_, drill) -> drill.volume().ifPresent(this::reserveDrill));
+            DrillRule.running(tables)
+                    .forEach(drill -> drill.volume().ifPresent(this::reserveDrill));
             tables.unsettled()
                     .page(new ExtentId(1), new ExtentId(Long.MAX_VALUE), MAX_UNSETTLED)
                     .forEach(at -> reserveCopies(tables.extents().get(at.getKey()).orElseThrow()));
@@ -138,6 +137,24 @@ public final class SpaceRule {
                                 Work.REWRITE,
                                 deviceOf(mirror),
                                 Math.max(0, bytes - sizes.atLeast(mirror))));
+    }
+
+    /**
+     * Counts the space of drills as free, because they give it up for a repair. Returns this rule.
+     */
+    public SpaceRule withoutDrills() {
+        if (!spaces.isEmpty()) {
+            DrillRule.running(tables).stream()
+                    .flatMap(drill -> drill.volume().stream())
+                    .forEach(volume ->
+                            DrillRule.reservations(tables, volume)
+                                    .forEach((mirror, bytes) ->
+                                            reserve(
+                                                    Work.REWRITE,
+                                                    deviceOf(mirror),
+                                                    -Math.max(bytes, sizes.atLeast(mirror)))));
+        }
+        return this;
     }
 
     /** A retiring mirror counts too, because the next plan may keep it. */

@@ -64,6 +64,9 @@ public final class ProblemLogger {
             case Problem.BACKUP ->
                     "the scheduled backup of volume '%s' no longer has a problem"
                             .formatted(key.subject());
+            case Problem.DRILL ->
+                    "the restore drill of volume '%s' no longer has a problem"
+                            .formatted(key.subject());
             case Problem.SLOW_DEVICE ->
                     "server '%s' no longer has a slow device".formatted(key.subject());
             case Problem.WAITS_FOR_SPACE ->
