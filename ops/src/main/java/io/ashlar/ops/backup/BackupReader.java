@@ -55,11 +55,7 @@ final class BackupReader {
         String readable =
                 "the newest readable backup is '%s@%s'".formatted(store.volume(), newest.name());
         for (Backups.Unreadable root : roots.unreadable()) {
-            if (DATED.matcher(root.name()).matches()
-                    && root.name()
-                                    .compareTo(
-                                            Backups.nameAt(Instant.ofEpochMilli(newest.atMillis())))
-                            > 0) {
+            if (isNamedLater(root, newest.atMillis())) {
                 throw new StorageException(
                         ErrorCode.CORRUPT,
                         "%s; %s: specify that name to use it"
@@ -73,6 +69,12 @@ final class BackupReader {
                             .formatted(store.volume()));
         }
         return newest;
+    }
+
+    /** Whether a damaged backup is named after a time that is later than this one. */
+    static boolean isNamedLater(Backups.Unreadable root, long millis) {
+        return DATED.matcher(root.name()).matches()
+                && root.name().compareTo(Backups.nameAt(Instant.ofEpochMilli(millis))) > 0;
     }
 
     /**

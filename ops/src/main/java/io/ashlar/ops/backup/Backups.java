@@ -90,6 +90,11 @@ public final class Backups implements AutoCloseable {
      * @param location a directory, or an address such as {@code s3://BUCKET/PREFIX}
      */
     public static Backups open(String location, Optional<BackupKey> key) {
+        return open(location, key, _ -> {});
+    }
+
+    private static Backups open(
+            String location, Optional<BackupKey> key, Consumer<Path> beforeRead) {
         Compression compression =
                 ServiceLoader.load(Compression.class)
                         .findFirst()
@@ -98,16 +103,22 @@ public final class Backups implements AutoCloseable {
                                         ErrorCode.NOT_FOUND,
                                         "backups need ashlar-stores.jar beside the other jars"));
         return new Backups(
-                SharedStores.open(location, () -> openObjects(location)),
+                SharedStores.open(location, () -> openObjects(location, beforeRead)),
                 key,
                 compression,
                 Environment.system().withOption("--store", location));
     }
 
-    private static ObjectStore openObjects(String location) {
+    /** Opens a store so that no read is answered from this machine's page cache. */
+    @Internal
+    public static Backups openUncached(String location, Optional<BackupKey> key) {
+        return open(location, key, PageCache::evict);
+    }
+
+    private static ObjectStore openObjects(String location, Consumer<Path> beforeRead) {
         int colon = location.indexOf("://");
         if (colon < 0) {
-            return DirectoryStore.open(Path.of(location), FileRequests.Limits.DEFAULT);
+            return DirectoryStore.open(Path.of(location), FileRequests.Limits.DEFAULT, beforeRead);
         }
         String scheme = location.substring(0, colon);
         ObjectStores stores =

@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
@@ -54,6 +55,7 @@ final class DirectoryStore implements ObjectStore {
     private static final Duration SYNC_TIME = FileRequests.Limits.DEFAULT.stall().dividedBy(3);
 
     private final Path root;
+    private final Consumer<Path> beforeRead;
 
     /**
      * The bytes to write between two syncs. A sync shows no progress, so this follows the speed of
@@ -68,7 +70,12 @@ final class DirectoryStore implements ObjectStore {
      * @throws StorageException {@code NOT_FOUND} if the directory does not exist
      */
     DirectoryStore(Path root) {
+        this(root, _ -> {});
+    }
+
+    private DirectoryStore(Path root, Consumer<Path> beforeRead) {
         this.root = root;
+        this.beforeRead = beforeRead;
         if (!Files.isDirectory(root)) {
             throw new StorageException(
                     ErrorCode.NOT_FOUND,
@@ -80,8 +87,17 @@ final class DirectoryStore implements ObjectStore {
 
     /** Opens a directory so that a request fails if the file system hangs. */
     static ObjectStore open(Path root, FileRequests.Limits limits) {
+        return open(root, limits, _ -> {});
+    }
+
+    /**
+     * Like {@link #open(Path, FileRequests.Limits)}, with an action on each file that is to be
+     * read.
+     */
+    static ObjectStore open(Path root, FileRequests.Limits limits, Consumer<Path> beforeRead) {
         return new InterceptedStore(
-                new FileRequests("the store", root, limits), () -> new DirectoryStore(root));
+                new FileRequests("the store", root, limits),
+                () -> new DirectoryStore(root, beforeRead));
     }
 
     static boolean isTemporary(String file) {
@@ -94,6 +110,7 @@ final class DirectoryStore implements ObjectStore {
 
     @Override
     public byte[] read(String name) {
+        beforeRead.accept(file(name));
         try (FileChannel in = FileChannel.open(file(name), StandardOpenOption.READ)) {
             long size = in.size();
             if (size > Integer.MAX_VALUE - 8) {
@@ -107,6 +124,7 @@ final class DirectoryStore implements ObjectStore {
 
     @Override
     public byte[] read(String name, long offset, int length) {
+        beforeRead.accept(file(name));
         try (FileChannel in = FileChannel.open(file(name), StandardOpenOption.READ)) {
             return read(name, in, offset, length);
         } catch (IOException e) {

@@ -39,6 +39,7 @@ final class Restoration {
 
     /** Runs the restore, and returns the unreadable ranges that it skipped, in order. */
     List<Backups.Skipped> run() {
+        target.begin();
         try (PackReader reader = new PackReader(store);
                 Ahead<Runnable> leaves = store.ahead(LEAVES_IN_FLIGHT, Runnable::run)) {
             store.map(backup)

@@ -1,5 +1,6 @@
 package io.ashlar.ops.backup;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.ops.attach.BulkClient;
 
 /**
@@ -16,6 +17,13 @@ public interface RestoreTarget {
                 @Override
                 public void flush() {}
             };
+
+    /**
+     * Announces that the restore begins. It begins again, and repeats its writes, if a pruning has
+     * moved the backup's data.
+     */
+    @Internal
+    default void begin() {}
 
     /** Writes a part of an array at an offset in bytes. */
     void write(long offset, byte[] data, int from, int count);

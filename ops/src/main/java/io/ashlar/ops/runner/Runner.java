@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The daemon that runs scheduled backups. One thread sends heartbeats to the metadata group and
- * receives job assignments; each run has a thread of its own. Thread-safe.
+ * The daemon that runs scheduled backups and restore drills. One thread sends heartbeats to the
+ * metadata group and receives job assignments; each run has a thread of its own. Thread-safe.
  */
 public final class Runner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Runner.class);
@@ -51,6 +51,7 @@ public final class Runner implements AutoCloseable {
 
     private final MetadataClient metadata;
     private final RunnerSessions sessions;
+    private final Drills drills;
     private final Metrics metrics = new Metrics();
     private final Semaphore wake = new Semaphore(0);
     private final CountDownLatch registered = new CountDownLatch(1);
@@ -70,7 +71,13 @@ public final class Runner implements AutoCloseable {
                 new BackupJob.Context(
                         client,
                         tls,
-                        (cluster, job) -> stores.use(() -> new StoreDestination(cluster, job)),
+                        (cluster, job) ->
+                                stores.use(() ->
+                                        new StoreDestination(
+                                                cluster,
+                                                job,
+                                                DrillHolds.of(
+                                                        cluster, new RunCalls(client, clock)))),
                         new TableExports(clock),
                         clock);
         // The ids of both sessions are below 2^53, so that JSON parsers that use doubles read them
@@ -79,6 +86,7 @@ public final class Runner implements AutoCloseable {
         this.sessions =
                 new RunnerSessions(
                         new RunnerSession(id, name, context, CANCEL_LIMIT, metrics, wake::release));
+        this.drills = new Drills(id, context, stores);
         metrics.show(
                 "runner", name, RunnerReading.class, () -> sessions.reading(stores.unresponsive()));
     }
@@ -98,6 +106,7 @@ public final class Runner implements AutoCloseable {
         }
         Runner runner = new Runner(name, group, tls);
         runner.heartbeats.start();
+        runner.drills.start();
         return runner;
     }
 
@@ -124,6 +133,9 @@ public final class Runner implements AutoCloseable {
             Duration pause;
             try {
                 fast = sessions.step() ? FAST_HEARTBEATS : Math.max(0, fast - 1);
+                if (fast == FAST_HEARTBEATS) {
+                    drills.wake();
+                }
                 if (sessions.registered()) {
                     registered.countDown();
                 }
@@ -173,6 +185,7 @@ public final class Runner implements AutoCloseable {
         try (metrics;
                 metadata) {
             heartbeats.join();
+            drills.close(CANCEL_LIMIT);
             sessions.end();
         } catch (StorageException e) {
             LOG.warn("the runner's session is left to expire: {}", e.getMessage());

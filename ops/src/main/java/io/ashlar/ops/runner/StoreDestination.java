@@ -23,22 +23,26 @@ import java.util.function.DoubleConsumer;
 final class StoreDestination implements Destination {
     private final ClusterId cluster;
     private final Backups backups;
+    private final DrillHolds drillHolds;
     private final List<Backup> saved = new ArrayList<>();
 
     /**
      * Opens the job's store. The key file is read again for each run, so that correcting it needs
      * no restart.
      */
-    StoreDestination(ClusterId cluster, JobRow job) {
-        BackupTask task = job.task();
-        Optional<BackupKey> key =
-                task.keyFile().isEmpty()
-                        ? Optional.empty()
-                        : Optional.of(BackupKey.read(Path.of(task.keyFile())));
+    StoreDestination(ClusterId cluster, JobRow job, DrillHolds drillHolds) {
         this.cluster = cluster;
+        this.drillHolds = drillHolds;
         this.backups =
-                Backups.open(task.store(), key)
+                Backups.open(job.task().store(), key(job.task()))
                         .forJob(cluster + "/" + job.id(), job.state().epoch());
+    }
+
+    /** Reads the key of a job's store, if it has one. */
+    static Optional<BackupKey> key(BackupTask task) {
+        return Optional.of(task.keyFile())
+                .filter(file -> !file.isEmpty())
+                .map(file -> BackupKey.read(Path.of(file)));
     }
 
     @Override
@@ -71,6 +75,7 @@ final class StoreDestination implements Destination {
                 new Retention(
                         keep.last(), keep.hourly(), keep.daily(), keep.weekly(), keep.monthly());
         for (Backup made : saved) {
+            drillHolds.releaseEnded(backups, made.volume());
             backups.pruneAfter(made, retention);
         }
     }

@@ -1,0 +1,157 @@
+package io.ashlar.ops.runner;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.DrillRow;
+import io.ashlar.metadata.model.DrillRun;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.ops.action.Answers;
+import java.time.Duration;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The state machine with which a runner claims restore drills and reports their outcomes. It runs
+ * one drill at a time, beside the runner's backups, so that neither waits for the other. If a
+ * request fails, the next step sends it again if it is still needed. One thread calls it.
+ */
+final class DrillSession {
+    private static final Logger LOG = LoggerFactory.getLogger(DrillSession.class);
+
+    /** The work of one drill. */
+    interface Work {
+        /** Does the work, and returns the command that reports its outcome. */
+        Command.EndDrill run();
+
+        /** Prevents further steps from starting. The caller must interrupt the current step. */
+        void cancel();
+    }
+
+    /** Prepares the work for a drill that has started. */
+    interface Works {
+        Work of(DrillRow drill, JobRow job);
+    }
+
+    /** A drill's work, on its own thread. */
+    private static final class Execution {
+        private final DrillRun run;
+        private final Work work;
+        private final Thread thread;
+        private volatile Optional<Command.EndDrill> outcome = Optional.empty();
+        private boolean cancelled;
+
+        Execution(DrillRun run, Work work, Runnable ended) {
+            this.run = run;
+            this.work = work;
+            this.thread =
+                    Thread.ofPlatform()
+                            .daemon()
+                            .name("drill-" + run.job())
+                            .unstarted(() -> {
+                                outcome = Optional.of(work.run());
+                                ended.run();
+                            });
+        }
+
+        /** Interrupts the thread only once, so that it can still release its hold in the store. */
+        void cancel() {
+            if (outcome.isEmpty() && !cancelled) {
+                cancelled = true;
+                LOG.warn("cancelling the drill of backup schedule {}", run.job());
+                work.cancel();
+                thread.interrupt();
+            }
+        }
+    }
+
+    private final long runner;
+    private final MetadataClient metadata;
+    private final Works works;
+    private final Runnable wake;
+    private Optional<Execution> current = Optional.empty();
+
+    /** {@code wake} is invoked on any thread, and requests the next step immediately. */
+    DrillSession(long runner, MetadataClient metadata, Works works, Runnable wake) {
+        this.runner = runner;
+        this.metadata = metadata;
+        this.works = works;
+        this.wake = wake;
+    }
+
+    /**
+     * Asks the leader for this runner's drill, and acts on the answer.
+     *
+     * @return whether the next step should follow at once
+     * @throws StorageException if a request failed or was refused
+     */
+    boolean step() {
+        Answer.Drills told =
+                Answers.expect(metadata.ask(new Query.NextDrill(runner)), Answer.Drills.class);
+        Optional<DrillRow> row = told.drills().stream().findFirst();
+        Optional<DrillRun> assigned = row.flatMap(DrillRow::run);
+        if (current.isPresent()) {
+            Execution last = current.get();
+            if (!last.cancelled && assigned.equals(Optional.of(last.run))) {
+                Optional<Command.EndDrill> outcome = last.outcome;
+                outcome.ifPresent(this::report);
+                return outcome.isPresent();
+            }
+            last.cancel();
+            if (last.outcome.isEmpty()) {
+                return false; // it still has its memory
+            }
+            current = Optional.empty();
+        }
+        if (assigned.isPresent()) {
+            current =
+                    Optional.of(
+                            new Execution(
+                                    assigned.get(),
+                                    works.of(row.orElseThrow(), told.jobs().getFirst()),
+                                    wake));
+            current.get().thread.start();
+            return false;
+        }
+        return row.filter(this::claim).isPresent();
+    }
+
+    /** Returns false if another runner was faster. */
+    private boolean claim(DrillRow row) {
+        Answer answer =
+                metadata.submit(
+                        new Command.StartDrill(
+                                new DrillRun(row.job(), row.state().epoch() + 1, runner)));
+        if (answer instanceof Answer.Rejected(ErrorCode code, String _)
+                && code == ErrorCode.CONFLICT) {
+            return false;
+        }
+        Answers.expect(answer, Answer.Done.class);
+        return true;
+    }
+
+    private void report(Command.EndDrill outcome) {
+        Answers.expect(metadata.submit(outcome), Answer.Done.class);
+        current = Optional.empty();
+        if (!outcome.failure().isEmpty()) {
+            LOG.warn(
+                    "the drill of backup schedule {} failed: {}",
+                    outcome.run().job(),
+                    outcome.failure());
+        }
+    }
+
+    /**
+     * Cancels the current drill, and waits up to {@code limit} for it to release its hold. The end
+     * of the runner's session then ends the drill in the tables.
+     */
+    void end(Duration limit) throws InterruptedException {
+        if (current.isPresent()) {
+            current.get().cancel();
+            current.get().thread.join(limit);
+        }
+    }
+}
