@@ -20,6 +20,7 @@ import io.ashlar.metadata.model.SelectorStatus;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.report.DoneReport;
+import io.ashlar.ops.report.DrillsReport;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.ScheduledBackupsReport;
 import io.ashlar.ops.report.SchedulesReport;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -248,8 +250,27 @@ public final class ScheduleSelectors {
      *
      * @param store limits the schedules to one store
      */
-    public ScheduledBackupsReport run(
+    public DrillsReport<ScheduledBackupsReport> run(
             Map<String, String> labels, Optional<String> store, boolean wait) {
+        return onSchedules(
+                labels,
+                store,
+                jobs -> new ScheduledBackups(metadata).run(jobs, wait && !jobs.isEmpty()));
+    }
+
+    /** Like {@link #run}, but requests restore drills. */
+    public DrillsReport<ScheduledBackupsReport> drill(
+            Map<String, String> labels, Optional<String> store, boolean wait) {
+        return onSchedules(
+                labels,
+                store,
+                jobs -> new ScheduledBackups(metadata).drill(jobs, wait && !jobs.isEmpty()));
+    }
+
+    private DrillsReport<ScheduledBackupsReport> onSchedules(
+            Map<String, String> labels,
+            Optional<String> store,
+            Function<List<JobRow>, DrillsReport<ScheduledBackupsReport>> work) {
         apply();
         Map<VolumeId, String> names = volumes(labels);
         if (names.isEmpty()) {
@@ -263,8 +284,7 @@ public final class ScheduleSelectors {
                         .toList();
         Map<VolumeId, String> without = new HashMap<>(names);
         jobs.forEach(job -> job.volumes().forEach(without::remove));
-        ScheduledBackupsReport report =
-                new ScheduledBackups(metadata).run(jobs, wait && !jobs.isEmpty());
+        DrillsReport<ScheduledBackupsReport> report = work.apply(jobs);
         if (!without.isEmpty()) {
             throw new StorageException(
                     ErrorCode.NOT_FOUND,

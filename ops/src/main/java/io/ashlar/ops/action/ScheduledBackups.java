@@ -14,6 +14,7 @@ import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.ops.report.DoneReport;
+import io.ashlar.ops.report.DrillsReport;
 import io.ashlar.ops.report.ScheduledBackupsReport;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +35,7 @@ public final class ScheduledBackups {
         this.metadata = metadata;
     }
 
-    public ScheduledBackupsReport set(
+    public DrillsReport<ScheduledBackupsReport> set(
             List<String> volumes,
             Recurrence recurrence,
             BackupTask task,
@@ -57,13 +58,14 @@ public final class ScheduledBackups {
     }
 
     /** Lists the schedules that include one of these volumes. */
-    public ScheduledBackupsReport list(Map<VolumeId, String> volumes) {
+    public DrillsReport<ScheduledBackupsReport> list(Map<VolumeId, String> volumes) {
         Answer.Jobs all = jobs(List.of());
         List<JobRow> jobs =
                 all.jobs().stream()
                         .filter(job -> job.volumes().stream().anyMatch(volumes::containsKey))
                         .toList();
-        return ScheduledBackupsReport.of(
+        return DrillsReport.ofSchedules(
+                metadata,
                 MetadataRequests.over(metadata)
                         .names(
                                 jobs.stream().flatMap(job -> job.volumes().stream()).toList(),
@@ -83,12 +85,13 @@ public final class ScheduledBackups {
      *
      * @param wait whether to wait until the runs have ended, and to throw if any of them failed
      */
-    public ScheduledBackupsReport run(List<String> volumes, Optional<String> store, boolean wait) {
+    public DrillsReport<ScheduledBackupsReport> run(
+            List<String> volumes, Optional<String> store, boolean wait) {
         return run(find(volumes, store, false), wait);
     }
 
     /** Requests a run of each of these schedules. */
-    public ScheduledBackupsReport run(List<JobRow> jobs, boolean wait) {
+    public DrillsReport<ScheduledBackupsReport> run(List<JobRow> jobs, boolean wait) {
         if (wait && jobs(List.of()).runners().isEmpty()) {
             throw new StorageException(
                     ErrorCode.UNAVAILABLE,
@@ -102,6 +105,22 @@ public final class ScheduledBackups {
         if (wait) {
             jobs.forEach(this::await);
         }
+        return report(jobs);
+    }
+
+    /**
+     * Requests a restore drill of each schedule that includes all these volumes.
+     *
+     * @param wait whether to wait until the drills have ended, and to throw if any of them failed
+     */
+    public DrillsReport<ScheduledBackupsReport> drill(
+            List<String> volumes, Optional<String> store, boolean wait) {
+        return drill(find(volumes, store, false), wait);
+    }
+
+    /** Requests a restore drill of each of these schedules. */
+    DrillsReport<ScheduledBackupsReport> drill(List<JobRow> jobs, boolean wait) {
+        new DrillRequests(metadata).run(jobs, wait);
         return report(jobs);
     }
 
@@ -176,11 +195,12 @@ public final class ScheduledBackups {
     }
 
     /** Reports the current state of a few schedules. */
-    private ScheduledBackupsReport report(List<JobRow> shown) {
+    private DrillsReport<ScheduledBackupsReport> report(List<JobRow> shown) {
         Set<Long> ids = shown.stream().map(JobRow::id).collect(Collectors.toSet());
         Answer.Jobs all = jobs(List.of());
         List<JobRow> jobs = all.jobs().stream().filter(job -> ids.contains(job.id())).toList();
-        return ScheduledBackupsReport.of(
+        return DrillsReport.ofSchedules(
+                metadata,
                 MetadataRequests.over(metadata)
                         .names(jobs.stream().flatMap(job -> job.volumes().stream()).toList()),
                 new Answer.Jobs(jobs, all.runners(), List.of(), all.nowMillis()));

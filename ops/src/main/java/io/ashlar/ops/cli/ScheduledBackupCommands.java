@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 
 /**
  * The subcommands of {@code ashlar backup} that manage scheduled backups: {@code schedule}, {@code
- * schedules}, {@code unschedule} and {@code run}.
+ * schedules}, {@code unschedule}, {@code run} and {@code drill}.
  */
 final class ScheduledBackupCommands {
     private ScheduledBackupCommands() {}
@@ -32,7 +32,8 @@ final class ScheduledBackupCommands {
                 .addSubcommand(new Schedule(session))
                 .addSubcommand(new Schedules(session))
                 .addSubcommand(new Unschedule(session))
-                .addSubcommand(new RunNow(session));
+                .addSubcommand(new RunNow(session))
+                .addSubcommand(new Drill(session));
     }
 
     private static <R> R use(Session session, Function<ScheduledBackups, R> work) {
@@ -224,6 +225,43 @@ final class ScheduledBackupCommands {
                                             session,
                                             all ->
                                                     all.run(
+                                                            which.target.volumes(),
+                                                            which.location(),
+                                                            !noWait))));
+        }
+    }
+
+    @Command(
+            name = "drill",
+            description = {
+                "Runs a restore drill of the backup schedules of these volumes now, and waits for the result.",
+                "A runner restores the newest backup to a temporary volume, reads it back, and compares the checksums."
+            })
+    static final class Drill implements Runnable {
+        private final Session session;
+        @Mixin private Selection which = new Selection();
+
+        @Option(names = "--no-wait", description = "Returns as soon as the drill is requested.")
+        private boolean noWait;
+
+        Drill(Session session) {
+            this.session = session;
+        }
+
+        @Override
+        public void run() {
+            session.print(
+                    which.target
+                            .labels()
+                            .map(labels ->
+                                    session.withClient(metadata ->
+                                            ScheduleSelectors.ofBackups(metadata)
+                                                    .drill(labels, which.location(), !noWait)))
+                            .orElseGet(() ->
+                                    use(
+                                            session,
+                                            all ->
+                                                    all.drill(
                                                             which.target.volumes(),
                                                             which.location(),
                                                             !noWait))));

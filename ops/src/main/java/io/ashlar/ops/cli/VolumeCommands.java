@@ -47,6 +47,7 @@ import io.ashlar.ops.cli.session.Warnings;
 import io.ashlar.ops.csi.Driver;
 import io.ashlar.ops.explain.Conditions;
 import io.ashlar.ops.report.DoneReport;
+import io.ashlar.ops.report.DrillsReport;
 import io.ashlar.ops.report.FlattenReport;
 import io.ashlar.ops.report.HostPathsReport;
 import io.ashlar.ops.report.HostPublicationReport;
@@ -264,7 +265,10 @@ final class VolumeCommands {
                                             .map(host -> HostPathsReport.of(host, paths))
                                             .toList());
                     return SpaceQueries.appendTo(
-                            HostPublicationReport.appendTo(withPaths, report.nvme(), view),
+                            HostPublicationReport.appendTo(
+                                    DrillsReport.ofVolume(metadata, view.volume(), withPaths),
+                                    report.nvme(),
+                                    view),
                             metadata,
                             view.volume().id());
                 }));

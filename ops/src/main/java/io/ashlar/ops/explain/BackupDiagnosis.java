@@ -4,8 +4,9 @@ import io.ashlar.metadata.model.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** Diagnoses scheduled backups that fail, are overdue or have no runner. */
+/** Diagnoses scheduled backups and restore drills that fail, are overdue or have no runner. */
 final class BackupDiagnosis {
     private static final String RETRIED =
             "A failed backup is retried within a quarter of its period.";
@@ -41,6 +42,16 @@ final class BackupDiagnosis {
                             failing.getFirst(),
                             volumes));
         }
+        List<Problem> drills = ofKind(problems, Problem.DRILL);
+        if (!drills.isEmpty()) {
+            List<String> volumes = drills.stream().map(Problem::subject).distinct().toList();
+            findings.add(
+                    drill(
+                            "the restore drills of "
+                                    + Count.names(volumes, "volume")
+                                    + " fail or are overdue",
+                            drills.getFirst()));
+        }
         return findings.isEmpty()
                 ? Optional.empty()
                 : Optional.of(Explanation.of("backups", findings, ""));
@@ -48,14 +59,29 @@ final class BackupDiagnosis {
 
     /** Diagnoses one volume. */
     static List<Finding> of(List<Problem> problems, String volume) {
-        return ofKind(problems, Problem.BACKUP).stream()
-                .filter(problem -> problem.subject().equals(volume))
-                .map(problem ->
-                        finding(
-                                "its scheduled backup fails or is overdue",
-                                problem,
-                                List.of(volume)))
+        List<Problem> own =
+                problems.stream().filter(problem -> problem.subject().equals(volume)).toList();
+        return Stream.concat(
+                        ofKind(own, Problem.BACKUP).stream()
+                                .map(problem ->
+                                        finding(
+                                                "its scheduled backup fails or is overdue",
+                                                problem,
+                                                List.of(volume))),
+                        ofKind(own, Problem.DRILL).stream()
+                                .map(problem ->
+                                        drill("its restore drill fails or is overdue", problem)))
                 .toList();
+    }
+
+    /** The problem's message has the remedy for its cause. */
+    private static Finding drill(String what, Problem cause) {
+        return new Finding(
+                Urgency.NOTICE,
+                what,
+                cause.message(),
+                "The backup may not be restorable. This notice ends when a drill succeeds.",
+                "'ashlar backup schedules' shows the last drill of each schedule.");
     }
 
     private static Finding finding(String what, Problem cause, List<String> volumes) {

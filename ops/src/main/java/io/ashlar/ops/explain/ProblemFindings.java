@@ -24,6 +24,7 @@ final class ProblemFindings {
                     Problem.WAITS_FOR_SPACE,
                     Problem.REWRITE_INTERRUPTED,
                     Problem.BACKUP,
+                    Problem.DRILL,
                     Problem.NO_RUNNER,
                     Problem.DEVICE_STUCK);
 

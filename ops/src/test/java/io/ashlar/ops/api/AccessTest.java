@@ -82,6 +82,7 @@ class AccessTest {
             setBackupSelector A {'labels':{'a':'b'},'store':'main','period':'1h'}
             removeBackupSelector A
             runBackupSelector A
+            drillBackupSchedule PVA
             listServers vVA
             getServer vVA
             removeServer A
@@ -269,6 +270,7 @@ class AccessTest {
                         "DELETE /v1/snapshot-schedules/" + snapshots.get("id"),
                         "DELETE /v1/backup-schedules/" + backups.get("id"),
                         "POST /v1/backup-schedules/" + backups.get("id") + "/run",
+                        "POST /v1/backup-schedules/" + backups.get("id") + "/drill",
                         "POST /v1/volumes/a-1/rename {'name':'a-3'}",
                         "DELETE /v1/volumes/a-1",
                         "DELETE /v1/volumes/a-1/snapshots/s",

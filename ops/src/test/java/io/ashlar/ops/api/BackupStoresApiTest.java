@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.DrillRun;
 import io.ashlar.ops.api.resource.ApiSettings;
 import io.ashlar.ops.backup.BackupKey;
 import io.ashlar.ops.backup.Backups;
@@ -15,6 +17,7 @@ import io.ashlar.ops.backup.SampleBackups;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -115,6 +118,53 @@ class BackupStoresApiTest {
             assertHidesPaths(
                     "cannot read <path>, or <path>",
                     api.admin.send("GET /v1/backup-schedules").text());
+        }
+    }
+
+    @Test
+    void aDrillIsScheduledAndRequestedAndItsFailureHasNoPaths() throws IOException {
+        try (TestApi api = api(Optional.empty())) {
+            api.admin.send("POST /v1/volumes {'name':'db','size':1048576}").expect(201);
+            JsonNode schedule =
+                    api.admin
+                            .send(
+                                    "POST /v1/backup-schedules {'volumes':['db'],'period':'1h','store':'main','drillPeriod':'7d'}")
+                            .expect(201);
+            assertEquals("1w", schedule.at("/drill/period").asText());
+            long job = schedule.get("id").asLong();
+            Stream.of(
+                            new Command.RegisterRunner(1, "r1"),
+                            new Command.StartJob(job, 0, 1, System.currentTimeMillis()),
+                            new Command.EndJob(job, 1, true, ""))
+                    .forEach(api.cluster::submit);
+
+            JsonNode requested =
+                    api.admin.send("POST /v1/backup-schedules/" + job + "/drill").expect(202);
+            while (!((Answer.Drills) api.cluster.ask(new Query.ListDrills(List.of())))
+                    .drills()
+                    .getFirst()
+                    .state()
+                    .requested()) {
+                assertEquals(
+                        "running",
+                        api.admin
+                                .send("GET /v1/jobs/" + requested.get("id").asText())
+                                .expect(200)
+                                .get("state")
+                                .asText());
+            }
+            api.cluster.submit(new Command.StartDrill(new DrillRun(job, 1, 1)));
+            api.cluster.submit(
+                    new Command.EndDrill(
+                            new DrillRun(job, 1, 1),
+                            "cannot read %s/runner.key".formatted(directory),
+                            false));
+
+            JsonNode ended = api.admin.await(requested);
+            assertEquals("failed", ended.get("state").asText());
+            assertHidesPaths("cannot read <path>", ended);
+            assertHidesPaths(
+                    "cannot read <path>", api.admin.send("GET /v1/backup-schedules").text());
         }
     }
 }

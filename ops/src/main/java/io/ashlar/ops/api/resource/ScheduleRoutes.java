@@ -10,11 +10,13 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.ops.action.Arguments;
+import io.ashlar.ops.action.DrillRequests;
 import io.ashlar.ops.action.ScheduledBackups;
 import io.ashlar.ops.action.SnapshotSchedules;
 import io.ashlar.ops.action.StoreLocation;
@@ -22,6 +24,7 @@ import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Page;
 import io.ashlar.ops.api.route.Paging;
 import io.ashlar.ops.api.route.Route;
+import io.ashlar.ops.report.DrillsReport;
 import io.ashlar.ops.report.ScheduledBackupsReport;
 import io.ashlar.ops.report.SchedulesReport;
 import java.time.Instant;
@@ -30,6 +33,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 
 /**
  * The routes for snapshot schedules and backup schedules. A token with a prefix sees a schedule
@@ -127,7 +132,21 @@ final class ScheduleRoutes {
             @JsonPropertyDescription("Whether no run has succeeded for two periods.")
                     boolean overdue,
             @JsonPropertyDescription(NEXT) String next,
-            @JsonPropertyDescription(FAILURE) Optional<String> failure) {}
+            @JsonPropertyDescription(FAILURE) Optional<String> failure,
+            @JsonPropertyDescription("Absent if no restore drill was scheduled or requested.")
+                    Optional<Drill> drill) {}
+
+    /** The restore drills of a backup schedule. */
+    record Drill(
+            @JsonPropertyDescription("The interval; absent if drills run only on request.")
+                    Optional<String> period,
+            @JsonPropertyDescription("`idle`, `waiting`, `running` or `failed`.") String state,
+            @JsonPropertyDescription("The time when the last successful drill began.")
+                    Optional<String> lastGood,
+            @JsonPropertyDescription("Whether no drill has succeeded for two periods.")
+                    boolean overdue,
+            @JsonPropertyDescription("The error of the last drill, if it failed.")
+                    Optional<String> failure) {}
 
     private final ApiSettings settings;
     private final JobRunner jobs;
@@ -195,7 +214,13 @@ final class ScheduleRoutes {
                                 "runBackupSchedule",
                                 CHANGE_VOLUMES,
                                 "Runs a backup schedule now.")
-                        .answers(202, Job.class, this::run));
+                        .answers(202, Job.class, this::run),
+                Route.of(
+                                "POST " + BACKUPS + "/{schedule}/drill",
+                                "drillBackupSchedule",
+                                CHANGE_VOLUMES,
+                                "Restores the schedule's newest backups to temporary volumes now, and checks their data.")
+                        .answers(202, Job.class, this::drill));
     }
 
     /** Returns the names of a schedule's volumes, or empty if the token may not see them all. */
@@ -246,7 +271,8 @@ final class ScheduleRoutes {
                                 visible(call, row.volumes())
                                         .map(names ->
                                                 first(
-                                                        ScheduledBackupsReport.of(
+                                                        DrillsReport.ofSchedules(
+                                                                call.cluster(),
                                                                 names,
                                                                 new Answer.Jobs(
                                                                         List.of(row),
@@ -269,14 +295,16 @@ final class ScheduleRoutes {
                                 wanted.drillPeriod.map(ScheduleRoutes::period)));
     }
 
-    private BackupSchedule first(ScheduledBackupsReport report) {
+    private BackupSchedule first(DrillsReport<ScheduledBackupsReport> report) {
         ScheduledBackupsReport.Schedule row =
-                report.schedules().stream()
+                report.report().schedules().stream()
                         .findFirst()
                         .orElseThrow(() ->
                                 new StorageException(
                                         ErrorCode.CONFLICT, "the schedule was removed meanwhile"));
         Optional<String> store = settings.storeAt(row.store());
+        UnaryOperator<String> shown =
+                text -> store.isPresent() ? redaction.apply(text) : "see 'ashlar backup schedules'";
         return new BackupSchedule(
                 row.id(),
                 row.volumes(),
@@ -288,14 +316,28 @@ final class ScheduleRoutes {
                 row.lastGood(),
                 row.overdue(),
                 row.next(),
-                nonEmpty(row.failure())
-                        .map(text ->
-                                store.isPresent()
-                                        ? redaction.apply(text)
-                                        : "see 'ashlar backup schedules'"));
+                nonEmpty(row.failure()).map(shown),
+                report.drills().stream()
+                        .findFirst()
+                        .map(drill ->
+                                new Drill(
+                                        drill.period(),
+                                        drill.state(),
+                                        drill.lastGood(),
+                                        drill.overdue(),
+                                        nonEmpty(drill.failure()).map(shown))));
     }
 
     private Job run(Call call) {
+        return start(call, (cluster, row) -> new ScheduledBackups(cluster).run(List.of(row), true));
+    }
+
+    private Job drill(Call call) {
+        return start(call, (cluster, row) -> new DrillRequests(cluster).run(List.of(row), true));
+    }
+
+    /** Starts a job that works on the backup schedule in the path. */
+    private Job start(Call call, BiConsumer<MetadataClient, JobRow> work) {
         long id = call.number("schedule");
         Optional<JobRow> found =
                 backupJobs(call).jobs().stream().filter(row -> row.id() == id).findFirst();
@@ -315,7 +357,7 @@ final class ScheduleRoutes {
                 call,
                 Collections.min(names.values()),
                 job -> {
-                    new ScheduledBackups(job.cluster()).run(List.of(found.orElseThrow()), true);
+                    work.accept(job.cluster(), found.orElseThrow());
                     return JobResult.NONE;
                 });
     }

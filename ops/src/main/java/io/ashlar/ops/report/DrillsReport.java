@@ -1,0 +1,104 @@
+package io.ashlar.ops.report;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.ashlar.common.api.Internal;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.DrillRow;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.VolumeRow;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A report that shows backup schedules, and the restore drills of those that have any.
+ *
+ * @param report its fields are fields of this report's JSON
+ */
+@Internal
+public record DrillsReport<R extends Report>(@JsonUnwrapped R report, List<DrillReport> drills)
+        implements Report {
+
+    /** The most schedules in one query. */
+    private static final int PAGE = 1000;
+
+    /** Reports the schedules in the leader's answer, given the names of their volumes. */
+    public static DrillsReport<ScheduledBackupsReport> ofSchedules(
+            MetadataClient metadata, Map<VolumeId, String> names, Answer.Jobs answer) {
+        return new DrillsReport<>(
+                ScheduledBackupsReport.of(names, answer), read(metadata, names, answer));
+    }
+
+    /** Adds the drills of a volume's schedules to a report. They name only that volume. */
+    public static Report ofVolume(MetadataClient metadata, VolumeRow volume, Report report) {
+        return new DrillsReport<>(
+                report,
+                ask(metadata, new Query.ListJobs(List.of(volume.id())), Answer.Jobs.class)
+                        .map(jobs -> read(metadata, Map.of(volume.id(), volume.name()), jobs))
+                        .orElse(List.of()));
+    }
+
+    private static List<DrillReport> read(
+            MetadataClient metadata, Map<VolumeId, String> names, Answer.Jobs answer) {
+        List<Long> ids = answer.jobs().stream().map(JobRow::id).toList();
+        Map<Long, DrillRow> rows = new HashMap<>();
+        for (int from = 0; from < ids.size(); from += PAGE) {
+            ask(
+                            metadata,
+                            new Query.ListDrills(
+                                    ids.subList(from, Math.min(ids.size(), from + PAGE))),
+                            Answer.Drills.class)
+                    .ifPresent(page -> page.drills().forEach(row -> rows.put(row.job(), row)));
+        }
+        return answer.jobs().stream()
+                .flatMap(job ->
+                        Stream.ofNullable(rows.get(job.id()))
+                                .map(row ->
+                                        DrillReport.of(
+                                                row,
+                                                job.volumes().stream()
+                                                        .flatMap(id ->
+                                                                Stream.ofNullable(names.get(id)))
+                                                        .toList(),
+                                                job.task().store(),
+                                                LastBackup.now(answer))))
+                .toList();
+    }
+
+    /** Returns empty if the leader runs a release that does not know the query. */
+    private static <A extends Answer> Optional<A> ask(
+            MetadataClient metadata, Query query, Class<A> expected) {
+        Answer answer = metadata.ask(query);
+        if (answer instanceof Answer.Rejected(ErrorCode code, String message)) {
+            if (code == ErrorCode.WRONG_VERSION) {
+                return Optional.empty();
+            }
+            throw new StorageException(code, message);
+        }
+        return Optional.of(expected.cast(answer));
+    }
+
+    @Override
+    public String text() {
+        if (drills.isEmpty()) {
+            return report.text();
+        }
+        TextTable table = new TextTable("RESTORE DRILLS", "STORE", "EVERY", "LAST GOOD", "STATE");
+        for (DrillReport drill : drills) {
+            table.row(
+                    String.join(",", drill.volumes()),
+                    drill.store(),
+                    drill.period().orElse("-"),
+                    drill.lastGoodText(),
+                    drill.stateText());
+        }
+        return report.text() + "\n\n" + table;
+    }
+}

@@ -1,0 +1,144 @@
+package io.ashlar.ops.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.DrillRun;
+import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.runner.TestCatalog;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Tests the commands for restore drills, and how other commands show them. */
+class DrillCliTest implements MetadataClient {
+    private final TestCatalog catalog = new TestCatalog();
+
+    /**
+     * The failure that the fake runner reports; empty for success, and absent if it runs no drills.
+     */
+    private Optional<String> outcome = Optional.of("");
+
+    private boolean earlierLeader;
+
+    @Override
+    public Answer submit(Command command) {
+        Answer answer = catalog.submit(command);
+        if (command instanceof Command.RequestDrill(long job, long epoch)
+                && answer instanceof Answer.Done
+                && outcome.isPresent()) {
+            DrillRun run = new DrillRun(job, epoch + 1, 1);
+            catalog.submit(new Command.StartDrill(run));
+            catalog.submit(
+                    new Command.EndDrill(run, outcome.get(), outcome.get().contains("damaged")));
+        }
+        return answer;
+    }
+
+    @Override
+    public Answer ask(Query query) {
+        if (query instanceof Query.ListDrills && earlierLeader) {
+            return new Answer.Rejected(ErrorCode.WRONG_VERSION, "an unknown kind of query");
+        }
+        if (outcome.isEmpty()) {
+            catalog.pass(Duration.ofSeconds(20));
+        }
+        return catalog.ask(query);
+    }
+
+    @Override
+    public void close() {}
+
+    private String run(String line, boolean succeeds) {
+        StringWriter output = new StringWriter();
+        PrintWriter writer = new PrintWriter(output, true);
+        String[] words = line.split(" ", -1);
+        int code =
+                Ashlar.commandLine(
+                                (_, _) -> this,
+                                Map.of(Session.GROUP_VARIABLE, "127.0.0.1:1"),
+                                writer,
+                                writer,
+                                words)
+                        .execute(words);
+        assertEquals(succeeds, code == 0, output::toString);
+        return output.toString().replaceAll("\\s+", " ");
+    }
+
+    private void assertPrints(String line, String part) {
+        String output = run(line, true);
+        assertTrue(output.contains(part), output);
+    }
+
+    private void assertFails(String line, String part) {
+        String output = run(line, false);
+        assertTrue(output.contains(part), output);
+    }
+
+    private void backUp() {
+        catalog.submit(new Command.RegisterRunner(1, "r1"));
+        catalog.start(1);
+        catalog.submit(new Command.EndJob(catalog.job().id(), 1, true, ""));
+    }
+
+    @Test
+    void aFailureShowsEverywhereUntilADrillSucceeds() {
+        assertPrints(
+                "backup schedule data --every 1d --store /b --drill-every 7d",
+                "RESTORE DRILLS STORE EVERY LAST GOOD STATE data /b 1w never waiting");
+        assertFails("backup drill data", "no runner is alive");
+        backUp();
+        outcome = Optional.of("a pack is damaged");
+        assertFails(
+                "backup drill data",
+                "a pack is damaged; make a new backup with 'ashlar backup run data --store /b'");
+        assertPrints("backup schedules", "never failed; last error: a pack is damaged");
+        assertPrints("volume show data", "data /b 1w never failed; last error: a pack is damaged");
+        for (String command :
+                List.of(
+                        "status",
+                        "explain",
+                        "explain data",
+                        "events",
+                        "-o json backup schedules")) {
+            assertPrints(command, "a pack is damaged");
+        }
+
+        assertPrints("-o json backup schedules", "\"schedules\"");
+        assertPrints("-o json volume show data", "\"drills\"");
+        outcome = Optional.of("");
+        assertPrints("backup drill data --store /b", "data /b 1w 0s ago idle");
+        assertPrints("events", "the restore drill of volume data from /b succeeded");
+        catalog.submit(new Command.SetLabels("data", Map.of("tier", "gold"), Set.of()));
+        assertPrints("backup drill --label tier=gold", "data /b 1w 0s ago idle");
+        assertFalse(run("status", true).contains("drill"));
+        assertFalse(run("backup schedule data --every 1d --store /b", true).contains("DRILLS"));
+    }
+
+    @Test
+    void aDrillThatCannotRunIsAnError() {
+        assertFails("backup drill data", "no backup schedule");
+        assertFails(
+                "backup schedule data --every 1d --store /b --drill-every often",
+                "is not a period");
+        run("backup schedule data --every 1d --store /b", true);
+        assertFails("backup drill data --no-wait", "no backup to restore yet");
+        backUp();
+        outcome = Optional.empty();
+        assertFails("backup drill data", "runners of earlier releases run no drills");
+        earlierLeader = true;
+        assertFails("backup drill data", "need an upgraded cluster");
+        assertPrints("backup schedules", "data /b 1d");
+    }
+}
