@@ -6,6 +6,7 @@ and updates the model. It creates what it needs, so it can be drawn at any time.
 
 import dataclasses
 import pathlib
+import re
 import shutil
 from collections.abc import Callable
 from typing import TypeVar
@@ -392,6 +393,7 @@ def scheduled_backup(task: Task, volume: Volume) -> None:
             task.command("backup", "run", volume.name)
             task.retry(lambda: _require_idle_schedule(task, volume))
             name = task.query("volume", "show", volume.name)["lastBackup"]["name"]
+    _drill(task, volume)
     task.command("backup", "unschedule", volume.name, done_if="NOT_FOUND")
     left = [row["name"] for row in task.query("snapshot", "list", volume.name)["snapshots"]
             if row["name"].startswith("backup-") and row["schedule"]]
@@ -442,6 +444,26 @@ def _any_snapshot(task: Task, volume: Volume) -> str:
 def snapshots_named(task: Task, volume: Volume, prefix: str) -> list[Json]:
     rows = task.world.commands.attempt("snapshot", "list", volume.name)["snapshots"]
     return [row for row in rows if row["name"].startswith(prefix) and row["state"] == "taken"]
+
+
+def _drill(task: Task, volume: Volume) -> None:
+    """The first runner is killed during its drill. No fault may pass for a bad backup."""
+    world = task.world
+
+    def attempt() -> None:
+        try:
+            world.commands.attempt("backup", "drill", volume.name)
+        except Unavailable as failure:
+            if re.search("is damaged|is missing from|differs from|restore wrote", str(failure)):
+                raise Violation(f"the drill of {volume.name} fails: {failure}") from None
+            raise
+
+    with runner.running(world.cluster, world.threads, task.name("runner")) as first:
+        task.command("backup", "drill", volume.name, "--no-wait")
+        world.threads.sleep(task.rng.uniform(0, 3))
+        first.kill()
+    with runner.running(world.cluster, world.threads, task.name("runner")):
+        task.retry(attempt)
 
 
 def _require_idle_schedule(task: Task, volume: Volume) -> None:

@@ -102,6 +102,7 @@ class RunnerIT {
                     () -> jobs(group, List.of()).runners(),
                     alive -> alive.size() == 2);
             cluster.ashlar("backup", "run", "frozen");
+            cluster.ashlar("backup", "drill", "frozen");
 
             for (String name : VOLUMES) {
                 assertEquals(List.of(), cluster.volume(name).snapshots());
