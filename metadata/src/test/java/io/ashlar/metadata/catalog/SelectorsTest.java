@@ -343,6 +343,22 @@ class SelectorsTest {
     }
 
     @Test
+    void loweringTheKeepOfANewerSelectorUnblocksAnOlderOne() {
+        create("db", GOLD);
+        set(GOLD, ScheduleSettings.ofSnapshots(HOURLY, 100));
+        set(GOLD, ScheduleSettings.ofSnapshots(DAILY, 100));
+        set(GOLD, ScheduleSettings.ofSnapshots(HOURLY, 200));
+        assertOneProblem(Problem.SELECTOR_BLOCKED, "lower a --keep");
+
+        set(GOLD, ScheduleSettings.ofSnapshots(DAILY, 10));
+
+        assertEquals(
+                List.of(200, 10),
+                tables.schedules().rows().stream().map(ScheduleRow::keep).toList());
+        assertEquals(List.of(), problems());
+    }
+
+    @Test
     void volumesBeyondTheLimitAreAProblemUntilThereIsRoom() {
         ScheduleCounts.add(tables, ScheduleCounts.JOBS, ScheduleCounts.MAX_JOBS - 1);
         List.of("a", "b", "c").forEach(name -> create(name, GOLD));

@@ -61,10 +61,26 @@ final class SelectorMatcher {
         existing.entrySet()
                 .removeIf(entry ->
                         entry.getValue().derived() && !matching.containsKey(entry.getKey()));
-        List<Event.SelectorsApplied.Planned> planned = new ArrayList<>();
-        matching.values().forEach(rows -> planned.add(plan(volume, rows, existing)));
+        Map<String, Event.SelectorsApplied.Planned> planned = new HashMap<>();
+        // Schedules that will keep fewer snapshots go first, because they make room for the others.
+        matching.forEach((purpose, rows) -> {
+            Existing before = existing.get(purpose);
+            if (before != null && merged(rows).keep() < before.settings().keep()) {
+                planned.put(purpose, plan(volume, rows, existing));
+            }
+        });
+        List<Event.SelectorsApplied.Planned> all = new ArrayList<>();
+        matching.forEach((purpose, rows) ->
+                all.add(planned.computeIfAbsent(purpose, _ -> plan(volume, rows, existing))));
         return new Event.SelectorsApplied.Change(
-                volume.id(), SelectorQueue.version(tables, volume.id()), planned);
+                volume.id(), SelectorQueue.version(tables, volume.id()), all);
+    }
+
+    private static ScheduleSettings merged(List<SelectorRow> rows) {
+        return rows.stream()
+                .map(SelectorRow::settings)
+                .reduce(ScheduleSettings::merge)
+                .orElseThrow();
     }
 
     /** Returns a volume's schedules by their purpose. */
@@ -96,11 +112,7 @@ final class SelectorMatcher {
     /** Plans the assignment of selectors with one purpose, and enters its schedule in the map. */
     private Event.SelectorsApplied.Planned plan(
             VolumeRow volume, List<SelectorRow> rows, Map<String, Existing> existing) {
-        ScheduleSettings wanted =
-                rows.stream()
-                        .map(SelectorRow::settings)
-                        .reduce(ScheduleSettings::merge)
-                        .orElseThrow();
+        ScheduleSettings wanted = merged(rows);
         Optional<Existing> before = Optional.ofNullable(existing.get(wanted.purpose()));
         long id = before.filter(Existing::derived).map(Existing::id).orElse(0L);
         Assignment.State state;
