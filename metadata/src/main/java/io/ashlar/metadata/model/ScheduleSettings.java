@@ -39,22 +39,24 @@ public record ScheduleSettings(
 
     /**
      * Combines settings of the same purpose, so that the result runs as often and keeps as much as
-     * each. The time of day and the key are those of the shorter period, or else these.
+     * each. The time of day is that of the shorter period, or else this one. The key is this one,
+     * unless only the other settings have one.
      */
     public ScheduleSettings merge(ScheduleSettings other) {
         ScheduleSettings first = other.recurrence.millis() < recurrence.millis() ? other : this;
         return new ScheduleSettings(
                 first.recurrence,
                 Math.max(keep, other.keep),
-                first.backup.map(task ->
-                        new BackupTask(
-                                task.store(),
-                                task.keyFile(),
-                                merge(
-                                        backup.orElseThrow().keep(),
-                                        other.backup.orElseThrow().keep()))),
+                backup.map(task -> merge(task, other.backup.orElseThrow())),
                 Stream.concat(drillEvery.stream(), other.drillEvery.stream())
                         .min(Comparator.comparingLong(Period::seconds)));
+    }
+
+    private static BackupTask merge(BackupTask a, BackupTask b) {
+        return new BackupTask(
+                a.store(),
+                a.keyFile().isEmpty() ? b.keyFile() : a.keyFile(),
+                merge(a.keep(), b.keep()));
     }
 
     private static BackupTask.Keep merge(BackupTask.Keep a, BackupTask.Keep b) {

@@ -256,6 +256,19 @@ class SelectorsTest {
     }
 
     @Test
+    void aSelectorWithoutAKeyDoesNotTurnOffTheEncryptionOfAnother() {
+        VolumeId db = create("db", Map.of("tier", "gold", "team", "a"));
+        BackupTask encrypted = new BackupTask("/store", "/key", BackupTask.Keep.ALL);
+        set(GOLD, BACKUPS);
+        set(TEAM, ScheduleSettings.ofBackups(DAILY, encrypted, Optional.empty()));
+        assertEquals(encrypted, jobs(db).getFirst().task());
+
+        set(GOLD, backups(HOURLY, BackupTask.Keep.ALL));
+        assertEquals(HOURLY, jobs(db).getFirst().recurrence());
+        assertEquals(encrypted, jobs(db).getFirst().task());
+    }
+
+    @Test
     void aScheduleFollowsARenameButNotACloneAndEndsWithItsVolume() {
         VolumeId db = create("db", GOLD);
         set(GOLD, BACKUPS);
