@@ -85,7 +85,7 @@ public final class JobScheduler {
     public synchronized List<Command> due(TablesView tables, long now, long nanos) {
         List<Command> due = new ArrayList<>();
         List<RunnerRow> idle = checkSessions(tables, nanos, due);
-        Map<Long, JobRow> jobs = sweep.next(tables.jobs(), retries);
+        Map<Long, JobRow> jobs = sweep.next(tables.jobs(), List.of(retries));
         backlog.forEach(id -> tables.jobs().get(id).ifPresent(job -> jobs.put(id, job)));
         // The job whose last run started earliest goes first, so that no job starves.
         List<JobRow> waiting =

@@ -17,7 +17,6 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -67,6 +66,14 @@ public final class Schedules {
     private final Map<SnapshotId, Long> planned = new HashMap<>();
     private final QuotaCheckQueue quotaChecks = new QuotaCheckQueue();
 
+    /** The number of the poll that last proposed a run of each schedule. */
+    private final NavigableMap<Long, Long> proposedIn = new TreeMap<>();
+
+    /** The due schedules that are next in turn, which each poll reads in addition to its page. */
+    private List<Long> backlog = List.of();
+
+    private long polls;
+
     /** Creates a scheduler without state. */
     public Schedules() {}
 
@@ -75,6 +82,7 @@ public final class Schedules {
         settled.clear();
         reclaimedAt.clear();
         planned.clear();
+        proposedIn.clear();
     }
 
     /**
@@ -86,12 +94,14 @@ public final class Schedules {
      */
     public List<Command> due(
             TablesView tables, Map<ServerId, ServerReport> reports, long now, long nanos) {
-        Collection<ScheduleRow> schedules = sweep.next(tables.schedules(), settled).values();
+        Map<Long, ScheduleRow> schedules =
+                sweep.next(tables.schedules(), List.of(settled, proposedIn));
+        backlog.forEach(id -> tables.schedules().get(id).ifPresent(row -> schedules.put(id, row)));
         List<Command> due = new ArrayList<>();
         List<ScheduleRow> runs = new ArrayList<>();
         Set<Long> inFlight = inFlight(tables, nanos, due);
         HoldRule holds = HoldRule.withoutClock(tables);
-        for (ScheduleRow schedule : schedules) {
+        for (ScheduleRow schedule : schedules.values()) {
             if (inFlight.contains(schedule.id())) {
                 continue; // a schedule has one run in flight at a time
             }
@@ -110,8 +120,21 @@ public final class Schedules {
                 runs.add(schedule);
             }
         }
-        // The schedule whose last run is oldest goes first, so that none starves.
-        runs.sort(Comparator.comparingLong(ScheduleRow::lastMillis));
+        start(tables, runs, now, nanos, due);
+        reclaimSpace(tables, reports, nanos, due);
+        return due;
+    }
+
+    /**
+     * Starts as many of the due schedules as there is room for. They take turns, because a run that
+     * a quota refuses stays due, and would otherwise take the room in every poll.
+     */
+    private void start(
+            TablesView tables, List<ScheduleRow> runs, long now, long nanos, List<Command> due) {
+        polls++;
+        runs.sort(
+                Comparator.comparingLong(this::lastProposal)
+                        .thenComparingLong(ScheduleRow::lastMillis));
         long room =
                 MAX_IN_PROGRESS
                         - planned.values().stream()
@@ -121,10 +144,19 @@ public final class Schedules {
             if (room > 0) {
                 room -= schedule.volumes().size();
                 due.add(new Command.FireSchedule(schedule.id(), schedule.moment(now), now));
+                proposedIn.put(schedule.id(), polls);
             }
         }
-        reclaimSpace(tables, reports, nanos, due);
-        return due;
+        backlog =
+                runs.stream()
+                        .filter(row -> lastProposal(row) != polls)
+                        .limit(MAX_IN_PROGRESS)
+                        .map(ScheduleRow::id)
+                        .toList();
+    }
+
+    private long lastProposal(ScheduleRow schedule) {
+        return proposedIn.getOrDefault(schedule.id(), 0L);
     }
 
     /**

@@ -19,15 +19,16 @@ final class Sweep {
     /**
      * Returns the next rows.
      *
-     * @param state what the caller remembers about each row; entries of removed rows are dropped
+     * @param states what the caller remembers about each row; entries of removed rows are dropped
      */
-    <V> Map<Long, V> next(TableView<Long, V> table, NavigableMap<Long, ?> state) {
+    <V> Map<Long, V> next(TableView<Long, V> table, List<NavigableMap<Long, ?>> states) {
         List<Map.Entry<Long, V>> page = table.page(next, Long.MAX_VALUE, PAGE);
         Map<Long, V> rows = new LinkedHashMap<>();
         page.forEach(entry -> rows.put(entry.getKey(), entry.getValue()));
         boolean end = page.size() < PAGE;
         long last = end ? Long.MAX_VALUE : page.getLast().getKey();
-        state.subMap(next, true, last, true).keySet().retainAll(rows.keySet());
+        states.forEach(
+                state -> state.subMap(next, true, last, true).keySet().retainAll(rows.keySet()));
         next = end ? 0 : last + 1;
         return rows;
     }

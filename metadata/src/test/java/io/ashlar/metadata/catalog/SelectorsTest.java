@@ -489,6 +489,38 @@ class SelectorsTest {
         assertEquals(List.of(late), imported.jobs().rows().getLast().volumes());
     }
 
+    /** Adds schedules that have never run, without the checks of a command. */
+    private void addDueSchedules(int count) {
+        List<VolumeId> volumes = List.of(create("db", Map.of()));
+        for (long id = 100; id < 100 + count; id++) {
+            tables.schedules()
+                    .put(id, new ScheduleRow(id, volumes, new Period(60 * id), 0, 1, 0, ""));
+        }
+    }
+
+    /** Returns the schedules that two polls start, if all their commands are refused. */
+    private long countProposedInTwoPolls() {
+        Schedules schedules = new Schedules();
+        return IntStream.range(0, 2)
+                .boxed()
+                .flatMap(poll -> schedules.due(tables, Map.of(), cluster.now, poll).stream())
+                .filter(Command.FireSchedule.class::isInstance)
+                .distinct()
+                .count();
+    }
+
+    @Test
+    void runsThatAreRefusedDoNotHoldUpOtherSchedules() {
+        addDueSchedules(300);
+        assertEquals(300, countProposedInTwoPolls());
+    }
+
+    @Test
+    void runsThatWaitDoNotDependOnThePageThatAPollReads() {
+        addDueSchedules(Sweep.PAGE);
+        assertEquals(2 * 256, countProposedInTwoPolls());
+    }
+
     @Test
     void thousandsOfVolumesAreServedInBoundedSteps() {
         int count = Sweep.PAGE + 300;
