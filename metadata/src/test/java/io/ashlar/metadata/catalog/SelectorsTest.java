@@ -451,6 +451,35 @@ class SelectorsTest {
     }
 
     @Test
+    void aRequestForOneScheduleDoesNotReadThoseOfOtherVolumes() {
+        long admin = cluster.token("admin", Role.ADMIN, "", Quota.NONE);
+        IntStream.range(0, 100).forEach(n -> create("v" + n, GOLD));
+        set(GOLD, SNAPSHOTS);
+        set(GOLD, BACKUPS);
+
+        for (Command command : List.of(ApiCluster.job("v0"), ApiCluster.schedule("v0"))) {
+            CountedTables counted = new CountedTables(tables);
+            GroupState group =
+                    new GroupState(
+                            List.of(),
+                            "",
+                            0,
+                            Duration.ZERO,
+                            new Observed(
+                                    Cluster.able(tables),
+                                    Set.of(),
+                                    Map.of(),
+                                    Map.of(),
+                                    cluster.now));
+            assertInstanceOf(
+                    Plan.Proposed.class,
+                    Planner.plan(counted.view(), group, ApiCluster.as(admin, command)));
+            long rows = counted.rows();
+            assertTrue(rows < 100, rows + " rows");
+        }
+    }
+
+    @Test
     void invalidSelectorsAreRefused() {
         for (Command command :
                 List.of(

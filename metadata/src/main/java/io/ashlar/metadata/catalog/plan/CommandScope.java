@@ -8,17 +8,15 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.table.TablesView;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -96,7 +94,8 @@ record CommandScope(Role role, List<String> names, String text) {
                     volumes(c.volumes(), "snapshots of %s are scheduled every " + c.every())
                             .and(
                                     tables,
-                                    tables.schedules().rows().stream()
+                                    VolumeSchedules.snapshots(tables, ids(tables, c.volumes()))
+                                            .stream()
                                             .filter(row -> row.every().equals(c.every()))
                                             .map(ScheduleRow::volumes));
             case Command.RemoveSchedule c ->
@@ -112,7 +111,7 @@ record CommandScope(Role role, List<String> names, String text) {
                                     "backups of %s are scheduled every " + c.recurrence().every())
                             .and(
                                     tables,
-                                    tables.jobs().rows().stream()
+                                    VolumeSchedules.jobs(tables, ids(tables, c.volumes())).stream()
                                             .filter(row ->
                                                     row.task().store().equals(c.task().store()))
                                             .map(JobRow::volumes));
@@ -227,15 +226,12 @@ record CommandScope(Role role, List<String> names, String text) {
      * would change such a schedule, or be refused with a message that lists its volumes.
      */
     private CommandScope and(TablesView tables, Stream<List<VolumeId>> groups) {
-        Set<VolumeId> own =
-                names.stream()
-                        .flatMap(name -> tables.names().get(name).stream())
-                        .collect(Collectors.toSet());
-        Stream<String> others =
-                groups.filter(group -> !Collections.disjoint(group, own))
-                        .flatMap(List::stream)
-                        .map(id -> Views.name(tables, id));
+        Stream<String> others = groups.flatMap(List::stream).map(id -> Views.name(tables, id));
         return new CommandScope(role, Stream.concat(names.stream(), others).toList(), text);
+    }
+
+    private static List<VolumeId> ids(TablesView tables, List<String> names) {
+        return names.stream().flatMap(name -> tables.names().get(name).stream()).toList();
     }
 
     private static CommandScope admin(String text) {
