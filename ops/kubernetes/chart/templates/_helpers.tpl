@@ -27,17 +27,6 @@ imagePullPolicy: {{ .Values.image.pullPolicy }}
 {{ kindIs "float64" . | ternary (int64 .) . }}
 {{- end }}
 
-{{/* A quantity of memory, such as 1.5Gi, in whole MiB. */}}
-{{- define "ashlar.mebibytes" -}}
-{{- $text := include "ashlar.text" . }}
-{{- $unit := regexFind "[A-Za-z]*$" $text }}
-{{- $bytes := float64 (trimSuffix $unit $text) }}
-{{- range until (get (dict "k" 1 "K" 1 "M" 2 "G" 3 "T" 4 "P" 5 "E" 6) (trunc 1 $unit) | default 0) }}
-  {{- $bytes = mulf $bytes (hasSuffix "i" $unit | ternary 1024 1000) }}
-{{- end }}
-{{- divf $bytes 1048576 | int64 }}
-{{- end }}
-
 {{/* The parameters of a class, which must be strings. */}}
 {{- define "ashlar.parameters" -}}
 {{- range $name, $value := . }}

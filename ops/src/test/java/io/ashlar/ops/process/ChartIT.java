@@ -478,8 +478,9 @@ class ChartIT {
                 notes(
                         DRIVER,
                         "--namespace=storage",
-                        "--set=masterKey.secretName=first,api.backupKeySecretName=second");
-        for (String secret : List.of("first", "second")) {
+                        "--set=masterKey.secretName=first,api.backupKeySecretName=second",
+                        "--set=backup.store=s3://bucket,backup.keySecretName=third");
+        for (String secret : List.of("first", "second", "third")) {
             assertTrue(notes.contains("namespace storage deletes the Secret " + secret), notes);
         }
     }
