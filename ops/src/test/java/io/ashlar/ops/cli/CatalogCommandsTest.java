@@ -42,8 +42,9 @@ class CatalogCommandsTest {
             snapshot unschedule: RemoveSchedule
             backup create: PlanSnapshots HoldSnapshot RecordBackup ReleaseHold DeleteSnapshot
             backup restore: StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot CreateVolume DeleteVolume
+            backup drill: RequestDrill
             backup run: RequestJob
-            backup schedule: SetJob
+            backup schedule: SetJob SetDrilledJob
             backup unschedule: RemoveJob
             rewrite abandon: StartRewrite EndRewrite
             rewrite finish: StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot
@@ -64,7 +65,7 @@ class CatalogCommandsTest {
             train: CreateVolume
             token create: CreateToken CreateLimitedToken
             token revoke: RevokeToken
-            runner: RegisterRunner RemoveRunner RecordBackup EndJob ReportCertificates
+            runner: RegisterRunner RemoveRunner RecordBackup EndJob StartDrill CreateDrillVolume DeleteDrillVolume EndDrill ReportCertificates
             api: OnBehalf RecordRequest StartOperation UpdateOperation
             csi: CreateVolume CloneSnapshot GrowVolume ConfigureVolume DeleteVolume PublishVolume UnpublishVolume PlanSnapshots DeleteSnapshot
             """;
@@ -74,7 +75,7 @@ class CatalogCommandsTest {
             """
             volume export, volume handover, volume list, volume reconnect, volume show,
             snapshot diff, snapshot list, snapshot mark, snapshot schedules,
-            backup delete, backup list, backup prune, backup release, backup repair,
+            backup claims, backup delete, backup list, backup prune, backup release, backup repair,
             backup schedules, backup tables, backup verify, rewrite list, hold list,
             bench, attach, detach, server list, status, explain, doctor, events, top, df, console,
             device adopt, device describe, device export, device inspect, device replace,
