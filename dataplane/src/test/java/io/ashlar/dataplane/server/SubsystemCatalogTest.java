@@ -276,7 +276,7 @@ class SubsystemCatalogTest {
     }
 
     @Test
-    void requiringAuthenticationEndsTheAttachmentsOfAVolumeAndOfASnapshot() {
+    void onlyRequiringAuthenticationEndsTheAttachmentsOfAVolumeOrSnapshot() {
         SubsystemNqn volume = create("guarded", 512);
         Command plan =
                 new Command.PlanSnapshots(
@@ -299,7 +299,15 @@ class SubsystemCatalogTest {
             assertTrue(lost.orTimeout(60, TimeUnit.SECONDS).join());
             Namespace after = attach(subsystem, HOST);
             assertTrue(after.requiresAuthentication());
-            detach(after.volume());
+
+            accepted(new Command.PublishToHost(name, HOST, false, true, false));
+            Namespace open = attach(subsystem, HOST);
+            assertFalse(open.requiresAuthentication());
+            AttachedVolume kept = after.volume();
+            byte[] read = await(reply -> kept.loop().execute(() -> kept.read(0, 512, reply)));
+            assertArrayEquals(new byte[512], read);
+            detach(kept);
+            detach(open.volume());
         }
     }
 
