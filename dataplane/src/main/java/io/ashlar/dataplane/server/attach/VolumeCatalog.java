@@ -18,6 +18,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.RequiredAuthentication;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
@@ -202,10 +203,21 @@ public final class VolumeCatalog implements VolumeDirectory {
                                 ErrorCode.UNAVAILABLE,
                                 "this server knows no publication '%s': it does not exist, or the metadata group is unavailable"
                                         .formatted(name));
+                    } else if (requiresAuthentication(publications, publication(name))) {
+                        reply.failed(
+                                ErrorCode.HELD,
+                                "publication '%s' belongs to an NVMe host that must authenticate, and cannot be used through NBD"
+                                        .formatted(name));
                     } else {
                         use.accept(view);
                     }
                 });
+    }
+
+    /** A publication's number is no secret, so it must not replace the host's authentication. */
+    private static boolean requiresAuthentication(Publications publications, long number) {
+        return publications.rows().stream()
+                .anyMatch(row -> row.number() == number && RequiredAuthentication.of(row));
     }
 
     private static String refusal(String volume, Publications publications) {

@@ -13,9 +13,12 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.RequiredAuthentication;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeView;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -62,6 +65,24 @@ final class VolumeCatalogTest implements MetadataClient {
         assertEquals(List.of("free", "unpublished"), names.get(9, TimeUnit.SECONDS));
     }
 
+    @Test
+    void refusesThePublicationOfAHostThatMustAuthenticate() throws Exception {
+        assertEquals(Optional.empty(), refusal("guarded:1"));
+        assertEquals(Optional.of(ErrorCode.HELD), refusal("guarded:3"));
+    }
+
+    private Optional<ErrorCode> refusal(String export) throws Exception {
+        CompletableFuture<Optional<ErrorCode>> result = new CompletableFuture<>();
+        Placements none = new Placements(List.of());
+        new VolumeCatalog(this, none, new VolumeOpener(none))
+                .find(
+                        export,
+                        Reply.of(
+                                _ -> result.complete(Optional.empty()),
+                                (code, _) -> result.complete(Optional.of(code))));
+        return result.get(9, TimeUnit.SECONDS);
+    }
+
     @Override
     public Answer submit(Command command) {
         throw new AssertionError("nothing is to be changed");
@@ -69,6 +90,13 @@ final class VolumeCatalogTest implements MetadataClient {
 
     @Override
     public Answer ask(Query query) {
+        if (query instanceof Query.ShowVolume) {
+            Publications shared =
+                    Publications.NONE.with("node", false, true).with("nqn.host", false, true);
+            VolumeRow row =
+                    volume(4, "guarded", RequiredAuthentication.with(shared, "nqn.host", true, 3));
+            return new Answer.Volume(new VolumeView(row, List.of(), Map.of(), Map.of()));
+        }
         return ((Query.ListVolumes) query).selection().after().isEmpty()
                 ? new Answer.Volumes(
                         List.of(
