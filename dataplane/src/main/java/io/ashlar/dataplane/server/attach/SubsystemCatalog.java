@@ -25,6 +25,7 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -122,7 +124,10 @@ public final class SubsystemCatalog implements SubsystemDirectory {
         };
     }
 
-    /** Omits the servers whose names cannot be resolved. */
+    /**
+     * Omits the servers whose names cannot be resolved. If that leaves none for a subsystem, this
+     * server is listed: a host would otherwise conclude that the publication has ended.
+     */
     private List<Port> ports(List<PublishedSubsystem> subsystems) {
         Map<NvmePort, OptionalLong> processes = new HashMap<>();
         for (ServerRow row : servers.get()) {
@@ -133,21 +138,37 @@ public final class SubsystemCatalog implements SubsystemDirectory {
         Map<HostPort, InetSocketAddress> resolved = new HashMap<>();
         List<Port> ports = new ArrayList<>();
         for (PublishedSubsystem subsystem : subsystems) {
+            BiConsumer<NvmePort, InetSocketAddress> list =
+                    (port, address) ->
+                            ports.add(
+                                    new Port(
+                                            subsystem.nqn(),
+                                            address,
+                                            port.slot(),
+                                            isOnThisMachine(port, address),
+                                            processes.getOrDefault(port, OptionalLong.empty())));
+            int before = ports.size();
             for (NvmePort port : subsystem.ports()) {
                 InetSocketAddress address =
                         resolved.computeIfAbsent(port.address(), HostPort::resolve);
                 if (!address.isUnresolved()) {
-                    ports.add(
-                            new Port(
-                                    subsystem.nqn(),
-                                    address,
-                                    port.slot(),
-                                    isOnThisMachine(port, address),
-                                    processes.getOrDefault(port, OptionalLong.empty())));
+                    list.accept(port, address);
                 }
+            }
+            if (ports.size() == before) {
+                ownPort.get().ifPresent(own -> list.accept(own, ownAddress(own, resolved)));
             }
         }
         return ports;
+    }
+
+    /** {@link Port#seenFrom} replaces a loopback address with the one that the host has reached. */
+    private static InetSocketAddress ownAddress(
+            NvmePort own, Map<HostPort, InetSocketAddress> resolved) {
+        InetSocketAddress address = resolved.computeIfAbsent(own.address(), HostPort::resolve);
+        return address.isUnresolved()
+                ? new InetSocketAddress(InetAddress.getLoopbackAddress(), address.getPort())
+                : address;
     }
 
     /** Debian maps a machine's own name to 127.0.1.1. Every machine has a "localhost". */
