@@ -201,6 +201,12 @@ class ServiceTest(unittest.TestCase):
         self.assertIn("the path has moved", self.step())
         self.assertEqual([B, C, D], self.paths())
 
+    def test_keeps_working_paths_whose_names_the_server_cannot_resolve(self):
+        self.step()
+        self.cluster([A, B, C], {DB: [A]})
+        self.step()
+        self.assertEqual([A, B, C], self.paths())
+
     def test_keeps_dead_paths_until_a_listed_path_works(self):
         self.controller("nvme1", DB, F, state="connecting")
         self.cluster([A], {DB: [D, E]})
@@ -213,13 +219,13 @@ class ServiceTest(unittest.TestCase):
     def test_removes_nothing_because_of_a_stale_or_truncated_log(self):
         self.step()
         self.write("fresh", self.log({DB: [A, B, C]}))
-        self.cluster([A, B, C], {DB: [A, B]})
+        self.cluster([A, B, C, D], {DB: [A, B, D]})
         self.step()
         (self.root / "fresh").unlink()
-        for address in (A, B, C):
+        for address in (A, B, C, D):
             self.write(f"servers/{address}", self.log({DB: [A, B, C]}).rpartition("trtype")[0])
         self.assertIn("incomplete", self.step())
-        self.assertEqual([A, B, C], self.paths())
+        self.assertEqual([A, B, C, D], self.paths())
 
     def test_connects_a_new_publication_after_the_old_one_is_gone(self):
         self.step()
