@@ -136,7 +136,7 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
                         adminQueue::markActive,
                         ended -> ioClosed(queueId, ended.isIdle() && !connection.wasDropped()));
         io.add(queueId, queue);
-        live.queueOpened(connection.authentication().isRequired());
+        live.queueOpened(authenticates());
         connection.enter(queue);
     }
 

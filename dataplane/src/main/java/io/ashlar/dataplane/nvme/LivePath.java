@@ -25,7 +25,11 @@ final class LivePath {
         this.subsystem = nqn.base();
     }
 
-    /** A controller is a path while it has an I/O queue. */
+    /**
+     * A controller is a path while it has an I/O queue.
+     *
+     * @param withSecret whether the admin queue has authenticated, and with it every I/O queue
+     */
     void queueOpened(boolean withSecret) {
         authenticated = withSecret;
         ioQueues.incrementAndGet();

@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.nvme.auth;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
@@ -184,6 +185,27 @@ class AuthenticatedQueueTest {
             secrets.readAgain();
             assertBusy(late, 2, controller);
             assertEquals(0, read(io));
+        }
+    }
+
+    @Test
+    void aLaterQueueDoesNotMakeItsControllerAnAuthenticatedPath() throws IOException {
+        String line = Files.readString(file);
+        Files.writeString(file, "");
+        secrets.readAgain();
+        try (RawQueue admin = new RawQueue(server.address(), false);
+                RawQueue io = new RawQueue(server.address(), false)) {
+            byte[] names = HostPdus.connectData(subsystem, ChapHost.NQN, ANY_CONTROLLER);
+            int controller = (int) admin.call(HostPdus.connect(0, 32, 0), names).result();
+            makeReady(admin);
+
+            Files.writeString(file, line);
+            secrets.readAgain();
+            connect(io, 1, controller);
+            authenticate(io);
+            assertEquals(0, read(io));
+
+            assertFalse(server.connections().getFirst().authenticated());
         }
     }
 
