@@ -294,7 +294,11 @@ class SubsystemCatalogTest {
             assertFalse(before.requiresAuthentication());
             CompletableFuture<Boolean> lost = lost(before.volume());
 
-            accepted(new Command.PublishToHost(name, HOST, false, true, true));
+            Command require = new Command.PublishToHost(name, HOST, false, true, true);
+            Await.until(
+                    "the leader knows the paths, and accepts the requirement",
+                    60,
+                    () -> cluster.client().submit(require) instanceof Answer.Volume);
 
             assertTrue(lost.orTimeout(60, TimeUnit.SECONDS).join());
             Namespace after = attach(subsystem, HOST);

@@ -512,6 +512,20 @@ class HostPathsTest {
     }
 
     @Test
+    void aNewLeaderRequiresAuthenticationOnlyWhenItKnowsThePaths() {
+        Command require = new Command.PublishToHost("db", HOST, false, true, true);
+        connect(1);
+        silent.add(1);
+        elect();
+        refused(ErrorCode.UNAVAILABLE, require, "does not know the NVMe paths on server-1");
+        event(new Command.PublishToHost("db", "nqn.new-host", false, true, true));
+
+        silent.clear();
+        report();
+        refused(ErrorCode.IN_USE, require, "without authentication");
+    }
+
+    @Test
     void manyPublicationsGiveOneProblemForEachOfTheFirstHosts() {
         VolumeId logs = view(catalog.submit(createVolume("logs", GIB, 3))).volume().id();
         List<NvmeConnection> all = new ArrayList<>();

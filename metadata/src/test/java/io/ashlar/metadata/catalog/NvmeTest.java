@@ -361,6 +361,9 @@ class NvmeTest {
     @Test
     void aPublicationKeepsItsNqnWhenItsRequirementChanges() {
         allListen();
+        for (int n = 1; n <= 5; n++) {
+            catalog.ask(new Query.ReportPaths(server(n), 1, 0, List.of(), List.of(), true));
+        }
         for (String suffix : List.of("", ":p5")) {
             List<String> nqn = List.of(nqn(Optional.empty()) + suffix);
             Publications before = view(accepted(publish("db", HOST))).volume().publications();

@@ -151,6 +151,9 @@ class NvmeCliTest implements MetadataClient {
         JsonNode plain = json(publish);
         assertEquals("false", plain.get("requireAuth").asText());
 
+        catalog.ask(
+                new Query.ReportPaths(
+                        SERVER.server(), SERVER.nonce(), 0, List.of(), List.of(), true));
         JsonNode required = json(publish + " --require-auth on");
         assertEquals("true", required.get("requireAuth").asText());
         assertEquals(plain.get("subsystem"), required.get("subsystem"));

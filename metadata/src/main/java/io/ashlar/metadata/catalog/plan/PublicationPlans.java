@@ -10,6 +10,7 @@ import io.ashlar.metadata.catalog.plan.Decision.Answered;
 import io.ashlar.metadata.catalog.plan.Decision.Proposed;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.PathStates;
+import io.ashlar.metadata.catalog.rules.Placement;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
@@ -114,14 +115,22 @@ final class PublicationPlans {
         HostSubsystem key =
                 new HostSubsystem(
                         host, target.volume().id(), target.snapshot().map(SnapshotRow::id));
-        if (target.publications().of(host).isPresent()
-                && new PathStates(tables, leader)
-                        .connections()
-                        .anyMatch(path -> path.subsystem().equals(key) && !path.authenticated())) {
+        if (target.publications().of(host).isEmpty()) {
+            return;
+        }
+        PathStates states = new PathStates(tables, leader);
+        if (states.connections()
+                .anyMatch(path -> path.subsystem().equals(key) && !path.authenticated())) {
             throw new Refusal(
                     ErrorCode.IN_USE,
                     "NVMe host %s is connected to %s without authentication, and would lose those paths: first add its secret as security.md describes, or disconnect it"
                             .formatted(host, target.label()));
+        }
+        if (!states.unreported().isEmpty()) {
+            throw new Refusal(
+                    ErrorCode.UNAVAILABLE,
+                    "the metadata leader does not know the NVMe paths on %s yet: try again in a moment"
+                            .formatted(Placement.names(states.unreported())));
         }
     }
 
