@@ -294,11 +294,7 @@ class SubsystemCatalogTest {
             assertFalse(before.requiresAuthentication());
             CompletableFuture<Boolean> lost = lost(before.volume());
 
-            Command require = new Command.PublishToHost(name, HOST, false, true, true);
-            Await.until(
-                    "the leader knows the paths, and accepts the requirement",
-                    60,
-                    () -> cluster.client().submit(require) instanceof Answer.Volume);
+            accepted(new Command.PublishToHost(name, HOST, false, true, true));
 
             assertTrue(lost.orTimeout(60, TimeUnit.SECONDS).join());
             Namespace after = attach(subsystem, HOST);
