@@ -40,6 +40,9 @@ def host_many(stage: Stage) -> None:
                 raise Failed(f"the guest does not have {VOLUMES} disks {when}")
             stage.say(f"all {VOLUMES} disks are written at once and read back {when}")
 
+        # 100 failing paths log 30 lines a second: too many for an emulated console and journald.
+        host.do("dmesg -n 3 && printf '[Journal]\\nReadKMsg=no\\n' >/etc/systemd/journald.conf"
+                " && systemctl restart systemd-journald")
         began = time.monotonic()
         # An emulated processor cannot send 300 keep-alive commands in time while udev is busy.
         install(stage, machine, names[0], "keep-alive-tmo=600", archive=True)
