@@ -57,7 +57,7 @@ def host_many(stage: Stage) -> None:
         stage.cluster.restart("server-1")
         await_live(3 * VOLUMES)
         use_all("after its return")
-        host.do("no_errors")
+        host.do("no_disk_errors")
 
 
 def publish_all(stage: Stage, names: list[str]) -> set[str]:

@@ -13,7 +13,7 @@ from systemd_host import Machine, booted, install, page_blocks
 
 POLL_SECONDS = 2
 DEVICE_TIMEOUT_SECONDS = 90  # systemd's default
-ERRORS = r"I/O error|EXT4-fs error|Remounting filesystem"
+ERRORS = r"I/O error(?!, dev nvme\d+c)|EXT4-fs error|Remounting filesystem"
 
 
 class Trial:
@@ -54,7 +54,7 @@ class Trial:
 
     def settle(self) -> None:
         self.await_paths(self.volume)
-        self.host.do("await_writes && no_errors")
+        self.host.do("await_writes && no_disk_errors")
 
     def stop_for_long(self, *processes: str) -> None:
         """Kills the processes, and returns when the kernel's default timeout would have passed."""
@@ -231,5 +231,5 @@ def host_lifecycle(stage: Stage) -> None:
         for name, step in STEPS.items():
             if name in (stage.steps or STEPS):
                 step(trial)
-                trial.host.do("await_writes && no_errors")
+                trial.host.do("await_writes && no_disk_errors")
         trial.verify()

@@ -85,6 +85,12 @@ await_writes() {
   done
 }
 
+# Fails if the kernel has reported an error of a disk or a file system. It also logs the requests
+# that fail on one path (a device such as nvme1c2n1), although it repeats them on another.
+no_disk_errors() {
+  ! dmesg | grep -Ev 'nvme[0-9]+c[0-9]+n' | grep -E 'I/O error| error, dev |EXT4-fs error|Remounting'
+}
+
 verify_files() {
   cp sums /run/sums && sync && echo 1 >/proc/sys/vm/drop_caches && md5sum --quiet -c /run/sums &&
     wc -l </run/sums
