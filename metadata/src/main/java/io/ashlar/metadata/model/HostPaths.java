@@ -61,7 +61,7 @@ public record HostPaths(String name, String host, State state, List<PathConditio
             return "wait two minutes for the node's CSI plugin to connect, then check its log, and that the node reaches "
                     + address;
         }
-        return "on the host, run 'nvme connect-all -t tcp -a %s -s %d -q %s --ctrl-loss-tmo -1', with its secret if it has one%s"
+        return "on the host, run 'nvme connect-all -t tcp -a %s -s %s -q %s --ctrl-loss-tmo -1', with its secret if it has one%s"
                 .formatted(
                         ShellWord.of(address.host()),
                         address.port(),

@@ -154,14 +154,14 @@ public final class RestoreDrill {
         if (written.bytes() != backup.data()) {
             throw new StorageException(
                     ErrorCode.CONFLICT,
-                    "backup '%s' has %d bytes of data, but its restore wrote %d"
+                    "backup '%s' has %s bytes of data, but its restore wrote %s"
                             .formatted(name(backup), backup.data(), written.bytes()));
         }
         written.firstDifference(read)
                 .ifPresent(offset -> {
                     throw new StorageException(
                             ErrorCode.CONFLICT,
-                            "the volume that was restored from backup '%s' differs from it between the offsets %d and %d"
+                            "the volume that was restored from backup '%s' differs from it between the offsets %s and %s"
                                     .formatted(
                                             name(backup),
                                             offset,

@@ -162,14 +162,14 @@ public final class HostHealth {
         return new Problem(
                 Problem.HOST_PATHS,
                 worst.host(),
-                "NVMe host %s has %d of %d paths to '%s'%s, and is not connected to %s: %s"
+                "NVMe host %s has %s of %s paths to '%s'%s, and is not connected to %s: %s"
                         .formatted(
                                 worst.host(),
                                 worst.in(PathCondition.State.LIVE).size(),
                                 worst.wanted(),
                                 worst.name(),
                                 volumes.size() > 1
-                                        ? " (and lacks paths to %d more)"
+                                        ? " (and lacks paths to %s more)"
                                                 .formatted(volumes.size() - 1)
                                         : "",
                                 servers(missing),
@@ -186,7 +186,7 @@ public final class HostHealth {
                                 first.host(),
                                 first.name(),
                                 volumes.size() > 1
-                                        ? " (and %d more)".formatted(volumes.size() - 1)
+                                        ? " (and %s more)".formatted(volumes.size() - 1)
                                         : "",
                                 servers(first.unauthenticated()),
                                 HostPaths.authenticationAdvice()));
