@@ -67,8 +67,8 @@ class PackageIT {
     }
 
     /**
-     * Repeats the end of a boot, with all units and the manual's mount. The commands that need the
-     * kernel's driver run in {@code ops/guest-test attach-unit}.
+     * Repeats the end of a boot, with all units and the manual's mount. It leaves out the commands
+     * that need the kernel's driver.
      */
     private static void bootsBeforeTheCluster(Machines machines) {
         blocks("clients.md", "Mount a volume at boot").getFirst().stream()
@@ -130,8 +130,9 @@ class PackageIT {
         Program.require("lintian", "lintian");
         Program.run(
                 Duration.ofMinutes(10),
-                "lintian",
-                "--fail-on=error,warning",
+                "sh",
+                "-c",
+                "lintian --fail-on=error,warning $0 target/ashlar-nvme_*.deb",
                 DebianPackage.current().toString(),
                 DebianPackage.ofNvmeHosts().toString());
     }
