@@ -22,6 +22,14 @@ final class Claims {
 
     private static final String NAME = "csi.storage.k8s.io/pvc/name";
 
+    /**
+     * What remains to be done after {@link #prepare}.
+     *
+     * @param restoredFrom the backup that the volume must contain
+     * @param completion the step to run once the volume exists
+     */
+    record Prepared(Optional<RestoreSource> restoredFrom, Runnable completion) {}
+
     private final Cluster cluster;
     private final Optional<Kubernetes> kubernetes;
     private final Optional<BackupStoreAccess> store;
@@ -43,12 +51,8 @@ final class Claims {
         this.schedules = new VolumeSchedules(cluster);
     }
 
-    /**
-     * Checks the class's schedules, and restores the volume if its claim asks for that.
-     *
-     * @return the step to run once the volume exists
-     */
-    Runnable prepare(String volume, CreateVolume wanted, VolumePolicy policy) {
+    /** Checks the class's schedules, and restores the volume if its claim asks for that. */
+    Prepared prepare(String volume, CreateVolume wanted, VolumePolicy policy) {
         ClassSchedules planned = ClassSchedules.of(wanted.parameters(), store);
         Optional<ClaimName> name = claimName(wanted.parameters());
         Optional<Kubernetes.Claim> claim =
@@ -65,7 +69,7 @@ final class Claims {
         }
         String storageClass = claim.map(Kubernetes.Claim::storageClass).orElse("");
         Map<String, String> labels = name.map(known -> known.labels(storageClass)).orElse(Map.of());
-        return () -> schedules.set(volume, labels, planned);
+        return new Prepared(source, () -> schedules.set(volume, labels, planned));
     }
 
     private Optional<ClaimName> claimName(Map<String, String> parameters) {

@@ -94,7 +94,8 @@ final class Restores implements AutoCloseable {
     }
 
     /**
-     * Starts a restore unless it runs, and returns if the volume is complete.
+     * Starts a restore unless it runs or the volume exists, and returns once it has ended. The
+     * caller must then check the volume with {@link #requireRestored}.
      *
      * @throws CallFailure {@code ABORTED} while the restore runs. A failed restore is reported
      *     once, and the next call starts it again.
@@ -104,9 +105,7 @@ final class Restores implements AutoCloseable {
         Attempt attempt = attempts.get(volume);
         if (attempt == null || !attempt.request.equals(request)) {
             discard(volume);
-            Optional<VolumeRow> existing = find(volume);
-            if (existing.isPresent()) {
-                requireRestored(existing.get(), request.source());
+            if (find(volume).isPresent()) {
                 return;
             }
             attempt = new Attempt(request);
@@ -118,7 +117,18 @@ final class Restores implements AutoCloseable {
         }
     }
 
-    private static void requireRestored(VolumeRow volume, RestoreSource source) {
+    /**
+     * Checks the volume that a call is about to return. Since the end of its restore, an operator
+     * or another controller may have deleted or replaced it.
+     */
+    static void requireRestored(Optional<VolumeRow> found, RestoreSource source) {
+        VolumeRow volume =
+                found.filter(row -> !RepeatableRestore.isRestoring(id(row.name()), row))
+                        .orElseThrow(() ->
+                                new CallFailure(
+                                        Status.ABORTED,
+                                        "the restore of '%s' must begin again: another process has deleted or replaced its volume"
+                                                .formatted(source)));
         if (!RepeatableRestore.hasRestored(id(volume.name()), volume)
                 || !source.toString().equals(volume.labels().get(SOURCE_LABEL))) {
             throw new CallFailure(
@@ -183,7 +193,7 @@ final class Restores implements AutoCloseable {
     /**
      * All attempts have one id, so each takes over the hold on the backup that the last has left.
      */
-    private static UUID id(String volume) {
+    static UUID id(String volume) {
         return UUID.nameUUIDFromBytes(("csi-restore/" + volume).getBytes(StandardCharsets.UTF_8));
     }
 

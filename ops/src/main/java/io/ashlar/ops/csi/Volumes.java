@@ -85,14 +85,18 @@ final class Volumes {
         return locks.run(
                 name,
                 () -> {
-                    Runnable completion = claims.prepare(name, wanted, policy);
+                    Claims.Prepared prepared = claims.prepare(name, wanted, policy);
                     // An interrupted call may have left its snapshot, which has outdated content.
                     deleteSourceSnapshot(name, wanted.source());
+                    Optional<VolumeView> found = find(name);
+                    prepared.restoredFrom()
+                            .ifPresent(backup ->
+                                    Restores.requireRestored(
+                                            found.map(VolumeView::volume), backup));
                     VolumeView made =
-                            find(name)
-                                    .map(existing -> compatible(existing, wanted, policy))
+                            found.map(existing -> compatible(existing, wanted, policy))
                                     .orElseGet(() -> makeOnce(name, wanted, uses, policy));
-                    completion.run();
+                    prepared.completion().run();
                     return new Created(
                             Optional.of(
                                     new Volume(

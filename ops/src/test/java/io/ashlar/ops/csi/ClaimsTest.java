@@ -18,6 +18,7 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.VolumeRow;
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Labels, schedules and events of claims, with an in-memory metadata group. */
 class ClaimsTest {
@@ -62,6 +64,9 @@ class ClaimsTest {
     private boolean onlyTheReplyIsLost;
     private ErrorCode refusal = ErrorCode.INVALID;
     private Instant now = Instant.EPOCH;
+
+    /** Another process's command, which takes effect just before CreateVolume reads its result. */
+    private Optional<Command> concurrent = Optional.empty();
 
     private final Cluster cluster = new CsiCluster(new Faulty(), Optional::empty);
     private final OperationLocks locks = new OperationLocks();
@@ -104,6 +109,9 @@ class ClaimsTest {
 
         @Override
         public Answer ask(Query query) {
+            if (query instanceof Query.ShowVolume) {
+                concurrent.ifPresent(catalog::submit);
+            }
             return catalog.ask(query);
         }
 
@@ -298,6 +306,34 @@ class ClaimsTest {
     void aClaimThatCannotBeRestoredGetsNoEmptyVolume(
             String annotation, Status status, String phrase) {
         assertRefused(status, phrase, claim("1", annotation, ""));
+    }
+
+    /** Another controller deletes a restored volume, and may have begun to restore it again. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRestoredVolumeThatIsLostDuringTheCallIsNotReturned(boolean begunAgain) {
+        String restore = Restores.id("pvc-1").toString();
+        String restoredBy = "ashlar.io/restored-by";
+        create("1", claim("1", "", ""));
+        catalog.submit(
+                new Command.SetLabels(
+                        "pvc-1",
+                        Map.of(restoredBy, restore, "csi.ashlar.io/restored-from", "shop/db"),
+                        Set.of()));
+        Map<String, String> parameters = claim("1", RestoreSource.ANNOTATION + "=db", "");
+        create("1", parameters);
+
+        commands.clear();
+        concurrent =
+                Optional.of(
+                        begunAgain
+                                ? new Command.SetLabels(
+                                        "pvc-1",
+                                        Map.of(Labels.RESTORING, restore),
+                                        Set.of(restoredBy))
+                                : new Command.DeleteVolume(
+                                        "pvc-1", false, false, false, Optional.empty()));
+        assertRefused(Status.ABORTED, "must begin again", parameters);
     }
 
     @Test
