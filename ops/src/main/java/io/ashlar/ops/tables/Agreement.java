@@ -5,6 +5,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.dataplane.coordinator.SharedHistory;
 import io.ashlar.dataplane.journal.Position;
+import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.SnapshotKey;
@@ -205,9 +206,12 @@ public final class Agreement {
                 || SharedHistory.lastShared(own, extent.history()) == furthest.seq();
     }
 
-    /** Reports a mirror that is not in the tables. */
+    /** Reports a mirror that is not in the tables, unless it has only a restore drill's data. */
     private void unknown(Found found) {
         MirrorWords description = found.mirror();
+        if (DrillVolume.isName(description.volumeName())) {
+            return;
+        }
         add(
                 description.volumeName(),
                 "mirror %s of volume %s is on %s but not in the tables: %s"

@@ -15,6 +15,7 @@ import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
+import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Lease;
@@ -42,7 +43,7 @@ import java.util.TreeMap;
  * Rebuilds the mapping tables from descriptions of a cluster's devices. If the descriptions leave
  * the state of a volume uncertain, the operator must decide whether to recover it. No tables are
  * produced until all decisions are made, because servers delete mirrors that are not in the tables.
- * Does no I/O.
+ * The temporary volumes of restore drills are always left out. Does no I/O.
  */
 public final class Rebuild {
 
@@ -183,6 +184,7 @@ public final class Rebuild {
                 new TreeMap<>(inventory.volumes())
                         .entrySet().stream()
                                 .map(entry -> FoundVolume.of(entry.getKey(), entry.getValue()))
+                                .filter(volume -> !DrillVolume.isName(volume.name()))
                                 .toList();
         all.stream()
                 .filter(volume ->

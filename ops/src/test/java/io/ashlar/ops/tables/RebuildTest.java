@@ -14,6 +14,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.Lineage;
 import io.ashlar.metadata.catalog.TableCopy;
+import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -201,6 +202,20 @@ class RebuildTest {
         MemoryTables tables = tables(Rebuild.of(servers(), answers(Set.of(), Set.of(5L))));
         assertEquals("www", tables.volumes().rows().getFirst().name());
         assertEquals(1, tables.volumes().rows().size());
+    }
+
+    /** No drill would delete it, and an incomplete one would need a decision. */
+    @Test
+    void theVolumeOfARestoreDrillIsLeftOut() {
+        volume(4, "db", List.of());
+        volume(5, DrillVolume.name(new UUID(0, 5)), List.of());
+        volume(6, DrillVolume.name(new UUID(0, 6)), List.of());
+        devices.forEach(device -> device.removeIf(mirror -> mirror.extent() == 60));
+        MemoryTables tables = tables(Rebuild.of(servers(), NONE));
+        assertEquals(List.of("db"), tables.volumes().rows().stream().map(VolumeRow::name).toList());
+        assertEquals(List.of(), Agreement.of(tables, servers()).findings());
+        assertEquals(7, tables.cluster().next().nextVolume());
+        assertEquals(612 + 1, tables.cluster().next().nextMirror());
     }
 
     @Test
