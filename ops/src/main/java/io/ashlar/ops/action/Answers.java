@@ -1,15 +1,14 @@
 package io.ashlar.ops.action;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.time.Backoff;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.model.VolumeView;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
@@ -22,25 +21,7 @@ public final class Answers {
 
     /** Returns the answer as the expected type, or throws if the answer is a rejection. */
     public static <A extends Answer> A expect(Answer answer, Class<A> expected) {
-        if (answer instanceof Answer.Rejected(ErrorCode code, String message)) {
-            throw new StorageException(code, message);
-        }
-        return expected.cast(answer);
-    }
-
-    /**
-     * Returns a request's result; empty if the metadata group's version does not know the request.
-     */
-    @Internal
-    public static <T> Optional<T> ifSupported(Supplier<T> request) {
-        try {
-            return Optional.of(request.get());
-        } catch (StorageException e) {
-            if (e.code() != ErrorCode.WRONG_VERSION) {
-                throw e;
-            }
-            return Optional.empty();
-        }
+        return Rejections.expect(answer, expected);
     }
 
     /** Returns the volume in an answer. */

@@ -7,6 +7,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
@@ -122,7 +123,7 @@ public final class DrillRequests {
     }
 
     private List<DrillRow> drills(List<Long> jobs) {
-        return Answers.ifSupported(() ->
+        return Rejections.ifSupported(() ->
                         Answers.retryWhileUnavailable(() ->
                                 Answers.expect(
                                         metadata.ask(new Query.ListDrills(jobs)),

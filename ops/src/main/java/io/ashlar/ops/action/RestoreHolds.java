@@ -4,6 +4,7 @@ import io.ashlar.common.config.ShellWord;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.ops.backup.BackupHold;
@@ -57,7 +58,7 @@ final class RestoreHolds {
     /** Returns the restores that have not ended. An earlier metadata leader records none. */
     static List<RewriteRow> recorded(MetadataRequests metadata) {
         Query all = new Query.ListRewrites(Optional.empty(), Optional.empty());
-        return Answers.ifSupported(() -> metadata.ask(all, Answer.Rewrites.class).rows())
+        return Rejections.ifSupported(() -> metadata.ask(all, Answer.Rewrites.class).rows())
                 .orElse(List.of())
                 .stream()
                 .filter(row -> row.source().kind() == RewriteSource.Kind.RESTORE)

@@ -8,6 +8,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.Assignment;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Labels;
@@ -87,7 +88,7 @@ public final class ScheduleSelectors {
     /** Lists the selectors of this kind. A group of an earlier version has none. */
     private Answer.Selectors ask(boolean assignments) {
         Answer.Selectors all =
-                Answers.ifSupported(() ->
+                Rejections.ifSupported(() ->
                                 cluster.ask(
                                         new Query.ListSelectors(assignments),
                                         Answer.Selectors.class))

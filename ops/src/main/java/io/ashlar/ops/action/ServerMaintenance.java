@@ -7,6 +7,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.KnownPaths;
 import io.ashlar.metadata.model.MaintenanceWindow.Check;
 import io.ashlar.metadata.model.Problem;
@@ -154,17 +155,9 @@ public final class ServerMaintenance {
 
     /** Empty if the leader runs an earlier version. */
     private Optional<Answer.ServerPaths> paths() {
-        try {
-            return Optional.of(
-                    Answers.retryWhileUnavailable(() ->
-                            metadata.ask(
-                                    new Query.ShowServerPaths(server), Answer.ServerPaths.class)));
-        } catch (StorageException e) {
-            if (e.code() != ErrorCode.WRONG_VERSION) {
-                throw e;
-            }
-            return Optional.empty();
-        }
+        return Rejections.ifSupported(() ->
+                Answers.retryWhileUnavailable(() ->
+                        metadata.ask(new Query.ShowServerPaths(server), Answer.ServerPaths.class)));
     }
 
     /**

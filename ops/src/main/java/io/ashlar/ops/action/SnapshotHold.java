@@ -3,6 +3,7 @@ package io.ashlar.ops.action;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import java.util.Optional;
@@ -47,7 +48,7 @@ final class SnapshotHold implements AutoCloseable {
 
     private static boolean place(ClusterAccess cluster, HoldRow row) {
         Command hold = new Command.HoldSnapshot(row, false);
-        return Answers.ifSupported(() ->
+        return Rejections.ifSupported(() ->
                         Answers.retryWhileUnavailable(
                                 () -> cluster.submit(hold, Answer.Done.class)))
                 .isPresent();

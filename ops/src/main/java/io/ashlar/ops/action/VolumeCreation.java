@@ -9,6 +9,7 @@ import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
@@ -132,7 +133,7 @@ public final class VolumeCreation {
             return metadata.submit(command, Answer.Volume.class).view();
         }
         Optional<Answer.Abilities> level =
-                Answers.ifSupported(
+                Rejections.ifSupported(
                         () -> metadata.ask(new Query.ShowFeatureLevel(), Answer.Abilities.class));
         for (Setting setting : settings) {
             if (level.isPresent() && level.get().events() < setting.feature().peerLevel()) {

@@ -7,6 +7,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.RewriteProgress.Phase;
 import io.ashlar.metadata.model.RewriteProgress.Undo;
 import io.ashlar.metadata.model.RewriteRow;
@@ -109,7 +110,7 @@ public final class VolumeRewrite {
      * ended one.
      */
     public boolean hasEnded(UUID requestOrAttempt) {
-        return Answers.ifSupported(() -> list(Optional.of(requestOrAttempt)).finished())
+        return Rejections.ifSupported(() -> list(Optional.of(requestOrAttempt)).finished())
                 .orElse(false);
     }
 
@@ -169,7 +170,7 @@ public final class VolumeRewrite {
      * continued or finished it.
      */
     boolean wasTakenOver() {
-        return Answers.ifSupported(() -> list(Optional.empty()).rows())
+        return Rejections.ifSupported(() -> list(Optional.empty()).rows())
                 .map(rows ->
                         rows.isEmpty()
                                 ? recorded

@@ -4,6 +4,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.ops.action.Answers;
 import io.ashlar.ops.action.MetadataRequests;
@@ -57,7 +58,7 @@ record BackupSummary(
     /** Lists the jobs of these volumes, or all jobs. A group of an older version has none. */
     static Answer.Jobs jobs(MetadataClient metadata, List<VolumeId> volumes) {
         Answer answer = metadata.ask(new Query.ListJobs(volumes));
-        return Answers.ifSupported(() -> Answers.expect(answer, Answer.Jobs.class))
+        return Rejections.ifSupported(() -> Answers.expect(answer, Answer.Jobs.class))
                 .orElse(new Answer.Jobs(List.of(), List.of(), List.of(), 0));
     }
 }

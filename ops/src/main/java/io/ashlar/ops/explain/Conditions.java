@@ -1,13 +1,12 @@
 package io.ashlar.ops.explain;
 
 import io.ashlar.common.api.Internal;
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.model.HostPaths;
 import io.ashlar.metadata.model.ServerRow;
@@ -93,17 +92,6 @@ public final class Conditions {
 
     private static <A extends Answer> Optional<A> ask(
             Function<Query, Answer> group, Query query, Class<A> expected) {
-        try {
-            Answer answer = group.apply(query);
-            if (answer instanceof Answer.Rejected(ErrorCode code, String message)) {
-                throw new StorageException(code, message);
-            }
-            return Optional.of(expected.cast(answer));
-        } catch (StorageException e) {
-            if (e.code() != ErrorCode.WRONG_VERSION) {
-                throw e;
-            }
-            return Optional.empty();
-        }
+        return Rejections.ifSupported(() -> Rejections.expect(group.apply(query), expected));
     }
 }

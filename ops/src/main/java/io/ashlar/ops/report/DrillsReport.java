@@ -2,12 +2,11 @@ package io.ashlar.ops.report;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.ashlar.common.api.Internal;
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.VolumeRow;
@@ -75,14 +74,7 @@ public record DrillsReport<R extends Report>(@JsonUnwrapped R report, List<Drill
     /** Returns empty if the leader runs a release that does not know the query. */
     private static <A extends Answer> Optional<A> ask(
             MetadataClient metadata, Query query, Class<A> expected) {
-        Answer answer = metadata.ask(query);
-        if (answer instanceof Answer.Rejected(ErrorCode code, String message)) {
-            if (code == ErrorCode.WRONG_VERSION) {
-                return Optional.empty();
-            }
-            throw new StorageException(code, message);
-        }
-        return Optional.of(expected.cast(answer));
+        return Rejections.ifSupported(() -> Rejections.expect(metadata.ask(query), expected));
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.ashlar.ops.report;
 
 import io.ashlar.common.config.ByteSize;
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.PublishedName;
@@ -9,6 +8,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentRow;
@@ -327,11 +327,7 @@ public record VolumeReport(
 
     private static <A extends Answer> A ask(
             MetadataClient metadata, Query query, Class<A> expected) {
-        Answer answer = metadata.ask(query);
-        if (answer instanceof Answer.Rejected(ErrorCode code, String message)) {
-            throw new StorageException(code, message);
-        }
-        return expected.cast(answer);
+        return Rejections.expect(metadata.ask(query), expected);
     }
 
     /** A copy that names the clone's parent snapshot. */
@@ -371,14 +367,14 @@ public record VolumeReport(
      *     backups would claim that there are none
      */
     public VolumeReport withBackups(MetadataClient metadata) {
-        Answer reply = metadata.ask(new Query.ListJobs(List.of(new VolumeId(id))));
-        if (reply instanceof Answer.Rejected(ErrorCode code, String message)) {
-            if (code == ErrorCode.WRONG_VERSION) {
-                return this;
-            }
-            throw new StorageException(code, message);
+        Query jobs = new Query.ListJobs(List.of(new VolumeId(id)));
+        Optional<Answer.Jobs> reply =
+                Rejections.ifSupported(
+                        () -> Rejections.expect(metadata.ask(jobs), Answer.Jobs.class));
+        if (reply.isEmpty()) {
+            return this;
         }
-        Answer.Jobs answer = (Answer.Jobs) reply;
+        Answer.Jobs answer = reply.get();
         return new VolumeReport(
                 name,
                 id,

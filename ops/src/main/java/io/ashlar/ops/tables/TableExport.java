@@ -1,10 +1,10 @@
 package io.ashlar.ops.tables;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.TableRow;
 import java.io.ByteArrayOutputStream;
 import java.util.UUID;
@@ -23,11 +23,9 @@ public final class TableExport {
         UUID copy = UUID.randomUUID();
         boolean last = false;
         for (int part = 0; !last; part++) {
-            Answer answer = metadata.ask(new Query.CopyTables(copy, part));
-            if (answer instanceof Answer.Rejected(ErrorCode code, String message)) {
-                throw new StorageException(code, message);
-            }
-            Answer.TablePart rows = (Answer.TablePart) answer;
+            Answer.TablePart rows =
+                    Rejections.expect(
+                            metadata.ask(new Query.CopyTables(copy, part)), Answer.TablePart.class);
             rows.rows().forEach(to);
             last = rows.last();
         }

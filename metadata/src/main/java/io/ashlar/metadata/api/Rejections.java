@@ -1,0 +1,36 @@
+package io.ashlar.metadata.api;
+
+import io.ashlar.common.api.Internal;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Handles the rejections of the metadata group on the caller's side. */
+@Internal
+public final class Rejections {
+
+    private Rejections() {}
+
+    /** Returns the answer as the expected type, or throws if the answer is a rejection. */
+    public static <A extends Answer> A expect(Answer answer, Class<A> expected) {
+        if (answer instanceof Answer.Rejected(ErrorCode code, String message)) {
+            throw new StorageException(code, message);
+        }
+        return expected.cast(answer);
+    }
+
+    /**
+     * Returns a request's result; empty if the metadata group's version does not know the request.
+     */
+    public static <T> Optional<T> ifSupported(Supplier<T> request) {
+        try {
+            return Optional.of(request.get());
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.WRONG_VERSION) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+}
