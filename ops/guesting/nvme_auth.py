@@ -3,9 +3,9 @@
 import pathlib
 import signal
 
-from attached import SHARED_CLUSTER, scenario
+from attached import scenario
 from cluster import Failed, until
-from nvme_host import DIGESTS, HOST_NQN, LIMIT, Host, Path, boot
+from nvme_host import CLUSTER, DIGESTS, HOST_NQN, LIMIT, Host, Path, boot
 from stage import Stage
 
 SECRETS = "nvme.secrets"
@@ -17,7 +17,7 @@ def secrets_option(scratch: pathlib.Path) -> str:
     return f"--server-option=--nvme-secrets={scratch / SECRETS}"
 
 
-@scenario(*SHARED_CLUSTER, secrets_option, slow=True)
+@scenario(*CLUSTER, secrets_option, slow=True)
 def nvme_auth(stage: Stage) -> None:
     """DH-HMAC-CHAP with every form of secret, in one and in both directions; a missing or wrong
     secret is refused; a secret is replaced while the guest is connected"""
@@ -63,7 +63,7 @@ def nvme_auth(stage: Stage) -> None:
         stage.say("connect-all authenticates three paths; a live path accepts a new secret")
 
 
-@scenario(*SHARED_CLUSTER, secrets_option, slow=True)
+@scenario(*CLUSTER, secrets_option, slow=True)
 def nvme_secret_added(stage: Stage) -> None:
     """the manual's steps add, require, replace and remove a secret while ext4 is written"""
     if stage.kernel == "6.1":

@@ -2,9 +2,9 @@
 
 import contextlib
 
-from attached import SHARED_CLUSTER, scenario
+from attached import scenario
 from cluster import Failed, until
-from nvme_host import LIMIT, POLL_SECONDS, Host, Publication, boot, bridge_address
+from nvme_host import CLUSTER, LIMIT, POLL_SECONDS, Host, Publication, boot, bridge_address
 from nvme_relay import Relay
 from stage import Stage, Writing
 
@@ -16,7 +16,7 @@ IO_TIMEOUT_MILLIS = 2000
 OPTIONS = "--keep-alive-tmo 600"
 
 
-@scenario(*SHARED_CLUSTER,
+@scenario(*CLUSTER,
           sabotage=("the relay answers the challenge for the host",
                     r"block \d holds A instead of B"))
 def nvme(stage: Stage) -> None:

@@ -9,9 +9,9 @@ import shutil
 
 import nvme_parts
 import parts
-from attached import SHARED_CLUSTER, scenario
+from attached import scenario
 from cluster import Failed, run
-from nvme_host import DIGESTS, HOST_ID, HOST_NQN, Host, boot
+from nvme_host import CLUSTER, DIGESTS, HOST_ID, HOST_NQN, Host, boot
 from stage import Stage
 
 PDU_TYPES = {"0": "ICReq", "1": "ICResp", "4": "CapsuleCommand", "5": "CapsuleResponse",
@@ -28,7 +28,7 @@ BLKTEST_PROGRAMS = dataclasses.replace(nvme_parts.EXTENDED,
                                        modules=(*nvme_parts.EXTENDED.modules, "nvmet_tcp"))
 
 
-@scenario(*SHARED_CLUSTER, slow=True)
+@scenario(*CLUSTER, slow=True)
 def nvme_capture(stage: Stage) -> None:
     """tshark decodes the guest's traffic, with and without digests, and finds no malformed packet
     and no wrong digest"""
@@ -110,4 +110,4 @@ def run_blktests(host: Host, numbers: list[str], size: str) -> list[str]:
 
 # Debian has no package of blktests, so this scenario exists only if its sources are given.
 if "BLKTESTS" in os.environ:
-    scenario(*SHARED_CLUSTER, slow=True)(nvme_blktests)
+    scenario(*CLUSTER, slow=True)(nvme_blktests)

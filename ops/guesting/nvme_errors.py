@@ -4,9 +4,9 @@ import pathlib
 import subprocess
 import time
 
-from attached import SHARED_CLUSTER, scenario
+from attached import scenario
 from cluster import Failed, run
-from nvme_host import LIMIT, Host, Publication, boot
+from nvme_host import CLUSTER, LIMIT, Host, Publication, boot
 from stage import Stage
 
 DEVICE_MIB = 512
@@ -16,7 +16,7 @@ CONFIRMATION_SECONDS = 10  # the host has 3 s to answer
 WRITE_FAULT = "No data available"  # Linux turns it into ENODATA
 
 
-@scenario(*SHARED_CLUSTER, "--device-bytes", DEVICE_MIB << 20, slow=True)
+@scenario(*CLUSTER, "--device-bytes", DEVICE_MIB << 20, slow=True)
 def nvme_errors(stage: Stage) -> None:
     """a snapshot is read-only, a loss of unflushed writes fails one flush on each path for a
     minute, a full cluster gives ENOSPC, a host loses its access when the volume is unpublished, and
@@ -142,7 +142,7 @@ def reports_a_full_cluster(stage: Stage, host: Host, disk: str) -> None:
     host.do(f"until {write} count=8; do sleep 1; done")
 
 
-@scenario(*SHARED_CLUSTER, slow=True)
+@scenario(*CLUSTER, slow=True)
 def nvme_rescan(stage: Stage) -> None:
     """a volume grows while a path is inaccessible, and a rescan of that path keeps the new size"""
     cluster = stage.cluster

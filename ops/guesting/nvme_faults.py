@@ -4,9 +4,9 @@ import contextlib
 from collections.abc import Callable, Iterator
 
 import nvme_parts
-from attached import SHARED_CLUSTER, scenario
+from attached import scenario
 from cluster import OPS, until
-from nvme_host import LIMIT, Host, boot
+from nvme_host import CLUSTER, LIMIT, Host, boot
 from nvme_load import Load, Target
 from stage import Stage
 
@@ -14,7 +14,7 @@ FAULTS = ("restart", "kill", "freeze", "cut")
 ON_ANOTHER_SERVER = "raw"
 
 
-@scenario(*SHARED_CLUSTER, slow=True)
+@scenario(*CLUSTER, slow=True)
 def nvme_faults(stage: Stage) -> None:
     """fio verifies its data on ext4, XFS and a raw disk with 4096-byte blocks, during a rolling
     restart or upgrade, and while each server in turn is killed, frozen and cut off"""

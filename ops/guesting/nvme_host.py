@@ -9,10 +9,13 @@ from collections.abc import Callable, Iterator, Sequence
 
 import nvme_parts
 import parts
+from attached import SHARED_CLUSTER
 from cluster import Failed, run, until
 from guest import Guest
 from stage import Stage
 
+# The options of ops/local-cluster that a Host needs.
+CLUSTER = SHARED_CLUSTER
 HOST_ID = "5d3c1f0a-7b52-4c1e-9a64-0e8f2b7d9c31"
 HOST_NQN = f"nqn.2014-08.org.nvmexpress:uuid:{HOST_ID}"
 DIGESTS = "--hdr-digest --data-digest"
