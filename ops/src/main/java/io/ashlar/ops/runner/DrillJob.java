@@ -26,7 +26,6 @@ import io.ashlar.ops.backup.SharedStores;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -71,7 +70,11 @@ final class DrillJob implements DrillSession.Work {
         try {
             drillAll();
         } catch (StorageException e) {
-            failure = Objects.requireNonNullElse(e.getMessage(), e.code().name());
+            // An empty text would stand for success.
+            failure =
+                    Optional.ofNullable(e.getMessage())
+                            .filter(text -> !text.isBlank())
+                            .orElse(e.code().name());
         } catch (RuntimeException | Error e) {
             if (!calls.cancelled()) {
                 LOG.error("the drill of backup schedule {} failed unexpectedly", job.id(), e);
