@@ -7,12 +7,13 @@ import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.LabelledBackup;
 import io.ashlar.ops.report.ClaimBackupsReport;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -26,29 +27,32 @@ public final class ClaimBackups {
 
     private final List<LabelledBackup> all;
 
-    /** Why some backups could not be read. */
-    private final List<String> problems;
+    /** The volumes with backups that could not be read. */
+    private final Set<String> damaged;
 
     /** Takes backups that are grouped by volume, with the oldest of each volume first. */
-    ClaimBackups(List<LabelledBackup> all, List<String> problems) {
+    ClaimBackups(List<LabelledBackup> all, Set<String> damaged) {
         this.all = all;
-        this.problems = problems;
+        this.damaged = damaged;
     }
 
     /**
      * Reads the description of every backup in the store, and warns of each that it cannot read.
      */
     public static ClaimBackups read(Backups backups, Consumer<String> warnings) {
-        List<String> problems = new ArrayList<>();
-        List<LabelledBackup> all = backups.listLabelled(problems::add);
-        problems.forEach(warnings);
-        return new ClaimBackups(all, problems);
+        Set<String> damaged = new HashSet<>();
+        List<LabelledBackup> all =
+                backups.listLabelled((volume, problem) -> {
+                    damaged.add(volume);
+                    warnings.accept(problem);
+                });
+        return new ClaimBackups(all, damaged);
     }
 
     /**
      * Returns the backup of a claim that has this name, or else the newest.
      *
-     * @throws StorageException {@code CORRUPT} if a newer backup of the same volume is damaged
+     * @throws StorageException {@code CORRUPT} if an unreadable backup may be newer
      */
     public static Backup find(
             Backups backups, ClaimName claim, Optional<String> name, Consumer<String> warnings) {
@@ -107,7 +111,7 @@ public final class ClaimBackups {
     }
 
     private String unreadable() {
-        return problems.isEmpty()
+        return damaged.isEmpty()
                 ? ""
                 : ". Some backups in the store are damaged or have another key: see 'ashlar backup claims'";
     }
@@ -161,7 +165,20 @@ public final class ClaimBackups {
                     "claim '%s' was created again without a restore, so its newest backup may lack the earlier data: name a backup after '@'. The last backups of its volumes are %s"
                             .formatted(claim, names(candidates)));
         }
+        if (hasUnknownVolume()) {
+            throw new StorageException(
+                    ErrorCode.CORRUPT,
+                    "the store has a volume with no readable backup, which may be a newer volume of claim '%s': see 'ashlar backup claims', or name a backup after '@'. The newest readable one is %s"
+                            .formatted(claim, newest.backup().name()));
+        }
         return newest.backup();
+    }
+
+    /** Only a readable backup says to which claim a volume belongs. */
+    private boolean hasUnknownVolume() {
+        Set<String> unknown = new HashSet<>(damaged);
+        all.forEach(each -> unknown.remove(each.backup().volume()));
+        return !unknown.isEmpty();
     }
 
     private static List<LabelledBackup> newestFirst(List<LabelledBackup> backups) {

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 import java.util.stream.Collectors;
@@ -215,16 +216,17 @@ public final class Backups implements AutoCloseable {
     /**
      * Lists all readable backups with their labels, the oldest of each volume first.
      *
-     * @param problems receives a description of each damaged backup, and of each volume whose
-     *     backups have another key
+     * @param problems receives the volume and a description of each damaged backup, and of each
+     *     volume whose backups have another key
      */
     @Internal
-    public List<LabelledBackup> listLabelled(Consumer<String> problems) {
+    public List<LabelledBackup> listLabelled(BiConsumer<String, String> problems) {
         List<LabelledBackup> all = new ArrayList<>();
         for (VolumeStore store : stores(Optional.empty()).toList()) {
             try {
                 Roots roots = Roots.read(store);
-                roots.unreadable().forEach(root -> problems.accept(root.description()));
+                roots.unreadable()
+                        .forEach(root -> problems.accept(store.volume(), root.description()));
                 for (Root root : roots.readable()) {
                     all.add(new LabelledBackup(root.backup(), root.extension().labels()));
                 }
@@ -232,7 +234,7 @@ public final class Backups implements AutoCloseable {
                 if (e.code() != ErrorCode.INVALID && e.code() != ErrorCode.CORRUPT) {
                     throw e;
                 }
-                problems.accept(String.valueOf(e.getMessage()));
+                problems.accept(store.volume(), String.valueOf(e.getMessage()));
             }
         }
         return all;

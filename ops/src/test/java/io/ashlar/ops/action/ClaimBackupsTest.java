@@ -12,9 +12,11 @@ import io.ashlar.ops.backup.SampleBackups;
 import io.ashlar.ops.report.ClaimBackupsReport;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
@@ -24,7 +26,8 @@ class ClaimBackupsTest {
     private static final ClaimName FOREIGN = new ClaimName("bank", "db");
 
     private final List<LabelledBackup> store = new ArrayList<>();
-    private final ClaimBackups backups = new ClaimBackups(store, List.of());
+    private final Set<String> damaged = new HashSet<>();
+    private final ClaimBackups backups = new ClaimBackups(store, damaged);
 
     private Backup add(ClaimName claim, int volume, String name, long at, boolean restored) {
         Map<String, String> labels = new HashMap<>(claim.labels("gold"));
@@ -66,6 +69,18 @@ class ClaimBackupsTest {
 
         Backup afterRestore = add(DB, 3, "wednesday", 3, true);
         assertEquals(afterRestore, backups.newest(DB));
+    }
+
+    @Test
+    void anOlderVolumeIsNotChosenWhileAnUnreadableOneMayBeTheClaims() {
+        Backup older = add(DB, 1, "monday", 1, false);
+        add(FOREIGN, 3, "foreign", 3, false);
+        damaged.add("pvc-3");
+        assertEquals(older, backups.newest(DB));
+
+        damaged.add("pvc-2");
+        assertTrue(refusal(() -> backups.newest(DB)).endsWith("readable one is monday"));
+        assertEquals(older, backups.named(DB, "monday"));
     }
 
     @Test
