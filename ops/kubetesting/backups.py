@@ -166,7 +166,7 @@ def restore_into_new_cluster(release: Release) -> None:
         apps.claim("db", "400Mi", storageClassName="frequent")
         apps.start("before", "db", NODES[0])
         apps.await_running("before")
-        expected = apps.shell("before", "head -c 24000000 /dev/urandom >/data/large;"
+        expected = apps.shell("before", "head -c 200000000 /dev/urandom >/data/large;"
                                         f" date >/data/small; sync -f /data; {checksums}")
         await_backup(release, "db")
         destroy(release, apps, "before")
@@ -177,7 +177,7 @@ def restore_into_new_cluster(release: Release) -> None:
         check(bool(saved), "the store lists no backup of the claim")
         release.api.delete("storageclasses/frequent")
         # The limit makes the restore outlast several calls of the provisioner.
-        apps.create_class("frequent", parameters | {"bandwidth": "1MiB"})
+        apps.create_class("frequent", parameters | {"bandwidth": "8MiB"})
         check_refusals(release, apps)
         restore(release, "cancelled", "db", "400Mi")
         apps.await_warning("persistentvolumeclaims", "cancelled", "is in progress", "% of")

@@ -168,6 +168,15 @@ class CsiRestoreIT {
                 controller.refused(CREATE, claim("db", "1", 32, Map.of(RESTORE, "db"))));
     }
 
+    @Test
+    void theLatestReleaseReadsABackupWithLabels() {
+        String launcher = ReleasedBuild.LATEST.ops().resolve("bin/ashlar").toString();
+        String report =
+                Program.run(
+                        LIMIT, launcher, "backup", "verify", "--store=" + store, "--key=" + key);
+        assertTrue(report.contains("pvc-1@"), report);
+    }
+
     private Path dataPack() throws IOException {
         try (Stream<Path> packs = Files.list(store.resolve("pvc-1/packs"))) {
             return packs.filter(file -> file.toString().contains("-data-")).findAny().orElseThrow();
