@@ -105,10 +105,11 @@ final class Restores implements AutoCloseable {
         Attempt attempt = attempts.get(volume);
         if (attempt == null || !attempt.request.equals(request)) {
             discard(volume);
-            if (find(volume).isPresent()) {
+            Optional<VolumeRow> existing = find(volume);
+            if (existing.filter(row -> claimOf(row).isEmpty()).isPresent()) {
                 return;
             }
-            attempt = new Attempt(request);
+            attempt = new Attempt(request, /* copied= */ existing.isPresent());
             attempts.put(volume, attempt);
         }
         Optional<Throwable> failure = await(attempt);
@@ -240,11 +241,27 @@ final class Restores implements AutoCloseable {
         private volatile boolean cancelled;
         private final CompletableFuture<Void> result;
 
-        Attempt(Request request) {
+        Attempt(Request request, boolean copied) {
             this.request = request;
             this.result =
-                    CompletableFuture.supplyAsync(this::lookUp, lookups)
-                            .thenAcceptAsync(this::copy, copies);
+                    copied
+                            ? CompletableFuture.runAsync(this::releaseHold, lookups)
+                            : CompletableFuture.supplyAsync(this::lookUp, lookups)
+                                    .thenAcceptAsync(this::copy, copies);
+        }
+
+        /** A controller may have died between the end of the copy and the release of its hold. */
+        private void releaseHold() {
+            UUID id = id(request.volume());
+            try {
+                request.store().use(LOG::warn, backups -> backups.release(id));
+            } catch (StorageException e) { // the volume is complete, and does not need the store
+                LOG.warn(
+                        "the backup of '{}' may still be held ({}): run 'ashlar backup release {}'",
+                        request.source(),
+                        e.getMessage(),
+                        id);
+            }
         }
 
         CallFailure inProgress() {
