@@ -4,7 +4,8 @@
  * on disk and may be killed at any time.
  *
  * <p>{@code Runner} starts the daemon and its heartbeat thread. {@code RunnerSession} starts and
- * cancels runs as the leader assigns them. {@code BackupJob} performs one run.
+ * cancels runs as the leader assigns them. {@code BackupJob} performs one run. {@code DrillSession}
+ * claims restore drills, and {@code DrillJob} performs one.
  */
 @NullMarked
 package io.ashlar.ops.runner;
