@@ -285,6 +285,15 @@ class ServiceTest(unittest.TestCase):
         for file in self.controllers.glob("*/dhchap_secret"):
             self.assertEqual(0, file.stat().st_mode & 0o77)
 
+    def test_hides_secrets_even_without_the_cluster(self):
+        self.cluster([], {})
+        self.use_secret(SECRET)
+        self.controller("nvme1", DB, A, dhchap_secret=SECRET)
+        secret = self.controllers / "nvme1" / "dhchap_secret"
+        secret.chmod(0o644)
+        self.step()
+        self.assertEqual(0, secret.stat().st_mode & 0o77)
+
     def test_connects_one_path_without_multipath(self):
         self.write("sys/module/nvme_core/parameters/multipath", "N\n")
         self.assertIn("only one path", self.step())
