@@ -228,7 +228,7 @@ class DrillsTest {
         assertTrue(problem().contains("has not made a backup yet"), problem());
         backUp();
         assertTrue(
-                problem().contains("is overdue (every 1w): it waits for a runner of this release"),
+                problem().contains("is overdue (every 1w): no runner is free to run it"),
                 problem());
     }
 

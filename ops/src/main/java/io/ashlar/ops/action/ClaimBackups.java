@@ -168,7 +168,7 @@ public final class ClaimBackups {
         if (hasUnknownVolume()) {
             throw new StorageException(
                     ErrorCode.CORRUPT,
-                    "the store has a volume with no readable backup, which may be a newer volume of claim '%s': see 'ashlar backup claims', or name a backup after '@'. The newest readable one is %s"
+                    "some backups in the store cannot be read, and may be the newest of claim '%s': see 'ashlar backup claims', or name a backup after '@'. The newest readable one is %s"
                             .formatted(claim, newest.backup().name()));
         }
         return newest.backup();

@@ -176,7 +176,7 @@ public final class ScheduleSelectors {
         if (found.isEmpty()) {
             throw new StorageException(
                     ErrorCode.NOT_FOUND,
-                    "no such selector has exactly the labels %s: see 'ashlar %s schedules'"
+                    "no %2$s selector has exactly the labels %1$s: see 'ashlar %2$s schedules'"
                             .formatted(Labels.text(labels), backups ? "backup" : "snapshot"));
         }
         List<SelectedVolume> volumes = before.volumes();

@@ -17,7 +17,8 @@ public record HostPathsReport(
         @JsonPropertyDescription("The host's NQN.") String host,
         @JsonPropertyDescription("`healthy`, `degraded`, `lost`, `disconnected` or `unknown`.")
                 String state,
-        @JsonPropertyDescription("Those that discovery lists, and any others that the host has.")
+        @JsonPropertyDescription(
+                        "The paths that discovery lists, and any others that the host has.")
                 List<NvmePath> paths) {
 
     /** One path. */

@@ -109,7 +109,7 @@ class SelectorCliTest implements MetadataClient {
         assertEquals(2, catalog.job().state().epoch());
 
         assertFails(1, "backup unschedule data", "backup unschedule --label tier=gold");
-        assertFails(1, "backup unschedule --label tier=gold --store /c", "no such selector");
+        assertFails(1, "backup unschedule --label tier=gold --store /c", "no backup selector has");
         assertPrints("backup unschedule --label tier=gold", "unscheduled tier=gold");
         assertEquals(0, json("backup schedules").get("schedules").size());
         assertPrints("events", "selector tier=gold no longer schedules backups to /b");

@@ -125,7 +125,7 @@ public final class DrillLists {
         return overdue
                 + (job.state().succeededMillis() == 0
                         ? "the schedule has not made a backup yet"
-                        : "it waits for a runner of this release that runs no other drill; start or upgrade one");
+                        : "no runner is free to run it; start a runner, or upgrade those of an earlier release");
     }
 
     private static JobRow job(TablesView tables, DrillRow row) {

@@ -12,7 +12,6 @@ import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.model.Assignment;
 import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.JobRow;
-import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.SelectedVolume;
@@ -183,14 +182,12 @@ public final class ScheduleProblems {
             case TOO_MANY_SNAPSHOTS ->
                     "the schedules of one volume can keep fewer than %s snapshots in total; lower a --keep"
                             .formatted(FlattenRule.MAX_SNAPSHOTS);
-            case RESTORING ->
-                    "a restore has not finished; repeat it, or remove the label "
-                            + Labels.RESTORING;
+            case RESTORING -> "a restore has not finished; repeat it, or delete the volume";
             case BACKUP_SCHEDULE_LIMIT ->
                     "a cluster has at most %s backup schedules; remove some, or name several volumes in one"
                             .formatted(ScheduleCounts.MAX_JOBS);
             case SNAPSHOT_SCHEDULE_LIMIT ->
-                    "selectors create no snapshot schedules beyond %s; remove some, or name several volumes in one"
+                    "the cluster has reached the limit of %s snapshot schedules; remove some, or name several volumes in one"
                             .formatted(ScheduleCounts.MAX_SNAPSHOT_SCHEDULES);
             case SCHEDULED, OWN, REWRITING ->
                     throw new IllegalArgumentException(state + " is not a blocked state");

@@ -35,11 +35,17 @@ final class SelectorRoutes {
     record SelectorVolumes(
             @JsonPropertyDescription("The sum of `scheduled`, `own`, `waiting` and `blocked`.")
                     long matching,
-            @JsonPropertyDescription("Those that have the selector's schedule.") long scheduled,
-            @JsonPropertyDescription("Those that have a schedule of their own instead.") long own,
-            @JsonPropertyDescription("Those that get the schedule after their rewrite.")
+            @JsonPropertyDescription(
+                            "The number of matching volumes that have the selector's schedule.")
+                    long scheduled,
+            @JsonPropertyDescription(
+                            "The number of matching volumes that have a schedule of their own instead.")
+                    long own,
+            @JsonPropertyDescription(
+                            "The number of matching volumes that get the schedule after their rewrite.")
                     long waiting,
-            @JsonPropertyDescription("Those that cannot get it; the cluster's health says why.")
+            @JsonPropertyDescription(
+                            "The number of matching volumes that cannot get it; the cluster's health says why.")
                     long blocked,
             @JsonPropertyDescription("Those whose last run had an error.") long failing) {
 
