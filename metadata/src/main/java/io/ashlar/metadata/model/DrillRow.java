@@ -61,12 +61,13 @@ public record DrillRow(
     }
 
     /** Says what to do after a failure of the drill of this volume's schedule for this store. */
-    public String remedy(String volumeName, String store) {
-        String schedule = volumeName + " --store " + ShellWord.of(store);
+    public String remedy(String volumeName, BackupTask task) {
+        String schedule = volumeName + " --store " + ShellWord.of(task.store());
+        String key = task.keyFile().isEmpty() ? "" : " --key " + ShellWord.of(task.keyFile());
         return damage.isEmpty()
                 ? "fix the cause, and run 'ashlar backup drill %s'".formatted(schedule)
-                : "make a new backup with 'ashlar backup run %s', then run 'ashlar backup drill %s', and check the earlier backups with 'ashlar backup verify'"
-                        .formatted(schedule, schedule);
+                : "make a new backup with 'ashlar backup run %s', then run 'ashlar backup drill %s', and check the earlier backups with 'ashlar backup verify %s'"
+                        .formatted(schedule, schedule, schedule + key);
     }
 
     /** Returns a copy with this state. */

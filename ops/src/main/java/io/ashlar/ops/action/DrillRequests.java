@@ -101,7 +101,7 @@ public final class DrillRequests {
                             .formatted(
                                     job.task().store(),
                                     row.failure(),
-                                    row.remedy(volume, job.task().store())));
+                                    row.remedy(volume, job.task())));
         }
     }
 

@@ -8,10 +8,12 @@ import io.ashlar.common.config.Period;
 import io.ashlar.common.config.ShellWord;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.BackupTask;
+import io.ashlar.metadata.model.DrillRun;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.raft.PeerState;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.SampleBackups;
 import io.ashlar.ops.explain.Overview;
@@ -178,6 +180,39 @@ class ClusterRemediesTest extends Remedies {
                         "lower a --keep",
                         _ -> ashlar("snapshot schedule --label tier=gold --every 1h --keep 24"))
                 .assertGone();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"explain", "explain db"})
+    @Covers(problems = Problem.DRILL)
+    void aDamagedBackupIsReplacedAndDrilledAgain(String line) {
+        create("db", 3);
+        ashlar("backup schedule db --every 1h --drill-every 7d --store /backups");
+        site.accept(new Command.RegisterRunner(1, "r1"));
+        long job = site.catalog.tables().jobs().rows().getFirst().id();
+        runJob(job, "");
+        runDrill(job, "a pack is damaged");
+        site.afterCommand =
+                command -> {
+                    if (command instanceof Command.RequestJob) {
+                        runJob(job, "");
+                    } else if (command instanceof Command.RequestDrill) {
+                        runDrill(job, "");
+                    }
+                };
+
+        finding(line, "a pack is damaged").run("backup run");
+        finding(line, "a pack is damaged").run("backup drill").assertGone();
+        assertHealthy();
+    }
+
+    private void runDrill(long job, String damage) {
+        site.pass(Duration.ofSeconds(1));
+        long epoch =
+                site.catalog.tables().table(Schema.DRILLS).get(job).orElseThrow().state().epoch();
+        DrillRun run = new DrillRun(job, epoch + 1, 1);
+        site.accept(new Command.StartDrill(run));
+        site.accept(new Command.EndDrill(run, damage, !damage.isEmpty()));
     }
 
     private void runJob(long job, String failure) {

@@ -115,7 +115,7 @@ public final class DrillLists {
 
     private static String describe(DrillRow row, JobRow job, String volume) {
         if (row.state().failures() > 0) {
-            return "failed: " + row.failure() + "; " + row.remedy(volume, job.task().store());
+            return "failed: " + row.failure() + "; " + row.remedy(volume, job.task());
         }
         String overdue = "is overdue (every %s): ".formatted(row.every().orElseThrow());
         if (row.state().running()) {
