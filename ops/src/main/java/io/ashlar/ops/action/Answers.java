@@ -4,6 +4,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.time.Backoff;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.api.VolumePages;
@@ -41,18 +42,42 @@ public final class Answers {
      */
     public static <T> T retryWhileUnavailable(Supplier<T> request) {
         long startNanos = System.nanoTime();
-        Backoff backoff = new Backoff(Duration.ofMillis(10), Duration.ofMillis(250));
+        Backoff backoff = newBackoff();
         while (true) {
             try {
                 return request.get();
             } catch (StorageException e) {
-                if (e.code() != ErrorCode.UNAVAILABLE
-                        || Thread.currentThread().isInterrupted()
-                        || System.nanoTime() - startNanos > RETRY_TIMEOUT.toNanos()) {
+                if (!mayRetry(e.code(), startNanos)) {
                     throw e;
                 }
                 LockSupport.parkNanos(backoff.next().toNanos());
             }
         }
+    }
+
+    /**
+     * Repeats a command while a new leader rejects it, because the servers have not reported yet.
+     * If the group does not answer, it fails without a retry.
+     */
+    static <A extends Answer> A submitWhenReady(
+            MetadataClient metadata, Command command, Class<A> expected) {
+        long startNanos = System.nanoTime();
+        Backoff backoff = newBackoff();
+        Answer answer = metadata.submit(command);
+        while (answer instanceof Answer.Rejected why && mayRetry(why.code(), startNanos)) {
+            LockSupport.parkNanos(backoff.next().toNanos());
+            answer = metadata.submit(command);
+        }
+        return expect(answer, expected);
+    }
+
+    private static Backoff newBackoff() {
+        return new Backoff(Duration.ofMillis(10), Duration.ofMillis(250));
+    }
+
+    private static boolean mayRetry(ErrorCode code, long startNanos) {
+        return code == ErrorCode.UNAVAILABLE
+                && !Thread.currentThread().isInterrupted()
+                && System.nanoTime() - startNanos <= RETRY_TIMEOUT.toNanos();
     }
 }

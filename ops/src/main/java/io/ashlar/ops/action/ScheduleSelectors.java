@@ -67,8 +67,7 @@ public final class ScheduleSelectors {
     /** Creates or changes a selector, applies it, and reports the result. */
     public SelectorsReport set(Map<String, String> labels, ScheduleSettings settings) {
         Command command = new Command.SetSelector(labels, settings);
-        // A new leader rejects the command until all servers have reported to it.
-        Answers.retryWhileUnavailable(() -> cluster.submit(command, Answer.Done.class));
+        Answers.submitWhenReady(metadata, command, Answer.Done.class);
         apply();
         return report(labels);
     }

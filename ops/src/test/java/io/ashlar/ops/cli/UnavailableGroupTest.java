@@ -74,6 +74,8 @@ class UnavailableGroupTest {
                 "volume create v --size 1MiB",
                 "volume delete v --yes",
                 "server drain s",
+                "server remove s",
+                "snapshot schedule --label a=b --every 1h --keep 1",
                 "snapshot create v@s"
             })
     void warnsThatACommandMayStillBeApplied(String command) throws IOException {
