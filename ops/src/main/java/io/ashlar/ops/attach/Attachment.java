@@ -225,12 +225,19 @@ public final class Attachment implements AutoCloseable {
 
     /** Waits for dead-link notifications. Returns whether a connection failed. */
     private boolean listen(Duration time) {
-        int dead = driver.awaitDeadLinks(wish.device(), time);
+        int dead = awaitDeadLinks(time);
         if (dead > 0) {
-            LOG.warn("{}: {} of its connections failed", wish.device(), dead);
             policy.died(dead);
         }
         return dead > 0;
+    }
+
+    private int awaitDeadLinks(Duration time) {
+        int dead = driver.awaitDeadLinks(wish.device(), time);
+        if (dead > 0) {
+            LOG.warn("{}: {} of its connections failed", wish.device(), dead);
+        }
+        return dead;
     }
 
     /** Returns whether the device is still attached. */
@@ -273,13 +280,11 @@ public final class Attachment implements AutoCloseable {
         if (answer != NbdDriver.Answer.DONE) {
             return false;
         }
-        // Count all failures from the same cause before recording the first success, so that all
-        // replacements go to the same server.
-        listen(Duration.ZERO);
         if (link.taken()) {
             LOG.info("{} goes on over a new connection to {}", wish.device(), server);
-            policy.taken(System.nanoTime());
+            policy.taken(System.nanoTime(), awaitDeadLinks(Duration.ZERO));
         } else {
+            boolean _ = listen(Duration.ZERO);
             policy.notNeeded(System.nanoTime());
         }
         return true;

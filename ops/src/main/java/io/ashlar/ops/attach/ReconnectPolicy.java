@@ -120,6 +120,22 @@ final class ReconnectPolicy {
         }
     }
 
+    /**
+     * Records that the driver has accepted the offered connection, and that {@code count}
+     * connections have failed since the offer began. The new one may be among them.
+     */
+    void taken(long now, int count) {
+        // Failures from the same cause count first, so that all replacements go to the same server.
+        int earlier = Math.min(count, links - dead);
+        if (earlier > 0) {
+            died(earlier);
+        }
+        taken(now);
+        if (count > earlier) {
+            died(count - earlier);
+        }
+    }
+
     private void allAlive(long now) {
         resizeNotBefore = now + resendTime.toNanos();
     }

@@ -104,6 +104,28 @@ class ReconnectPolicyTest {
     }
 
     @Test
+    void replacesANewConnectionThatFailsDuringItsOffer() {
+        ReconnectPolicy single = new ReconnectPolicy(1, List.of(A, B, C), LIMIT, NOW);
+        single.died(1);
+
+        single.taken(NOW, 1);
+
+        assertEquals(new Wait(ReconnectPolicy.ROUND_PAUSE), single.next(NOW));
+        assertEquals(new Offer(C), single.next(NOW + LIMIT.toNanos() * 2));
+    }
+
+    @Test
+    void staysWithTheNewServerIfAnOldConnectionFailsDuringAnOffer() {
+        policy.died(1);
+
+        policy.taken(NOW, 1);
+
+        assertEquals(new Offer(B), policy.next(NOW));
+        policy.taken(NOW, 0);
+        assertEquals(new Wait(ReconnectPolicy.IDLE), policy.next(NOW));
+    }
+
+    @Test
     void usesAnUpdatedServerList() {
         policy.died(1);
         HostPort other = new HostPort("d", 1);
