@@ -71,8 +71,10 @@ class PrometheusIT {
             cluster.ashlar("volume", "create", "db", "--size", "16MiB");
             String store = scratch.resolve("store").toString();
             Files.createDirectory(Path.of(store));
-            cluster.ashlar("backup", "schedule", "db", "--every", "1w", "--store", store);
+            cluster.ashlar(
+                    "backup", "schedule", "db", "--every=1w", "--drill-every=1w", "--store", store);
             cluster.ashlar("backup", "run", "db");
+            cluster.ashlar("backup", "drill", "db");
             try (Writer writer =
                     Writer.start(
                             Writer.paced(),
