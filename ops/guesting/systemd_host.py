@@ -7,7 +7,7 @@ import shlex
 import socket
 import subprocess
 import tempfile
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 
 import nvme_parts
 import parts
@@ -21,12 +21,12 @@ VERSION = "1.0"
 SHUTDOWN_SECONDS = 600
 
 
-def page_blocks(heading: str, values: Mapping[str, str]) -> list[str]:
+def page_blocks(heading: str, values: Mapping[str, str], page: pathlib.Path = PAGE) -> list[str]:
     """Returns the code blocks of a section, with the values in place of the page's examples."""
-    section = PAGE.read_text(encoding="utf-8").partition(f"# {heading}\n")[2].partition("\n#")[0]
+    section = page.read_text(encoding="utf-8").partition(f"# {heading}\n")[2].partition("\n#")[0]
     for example, value in values.items():
         if example not in section:
-            raise Failed(f"the section '{heading}' of {PAGE} does not contain '{example}'")
+            raise Failed(f"the section '{heading}' of {page} does not contain '{example}'")
         section = section.replace(example, value)
     return re.findall(r"(?s)```\n(.*?)```", section)
 
@@ -36,7 +36,10 @@ class Machine:
 
     host: Host
 
-    def __init__(self, stage: Stage, scratch: pathlib.Path, memory: int) -> None:
+    def __init__(self, stage: Stage, scratch: pathlib.Path, memory: int,
+                 disks: Sequence[pathlib.Path]) -> None:
+        self._disks = [word for disk in disks
+                       for word in ("-drive", f"file={disk},if=virtio,format=raw")]
         self._stage, self._scratch, self._memory = stage, scratch, memory
         self._guests: list[Guest] = []
         nvme_parts.SYSTEMD.fetch()
@@ -57,6 +60,7 @@ class Machine:
             devices=("-netdev", f"tap,id=net,ifname={tap},script=no,downscript=no",
                      "-device", "virtio-net-pci,netdev=net", "-device", "virtio-rng-pci",
                      "-drive", f"file={scratch / 'root.qcow2'},if=virtio,cache=unsafe",
+                     *self._disks,
                      "-cpu", "Nehalem",  # AVX is slow to emulate
                      "-serial", f"unix:{scratch / 'terminal'},server=on,wait=off"))
         self._guests.append(guest)
@@ -112,9 +116,10 @@ class Machine:
 
 
 @contextlib.contextmanager
-def booted(stage: Stage, memory: int = 512) -> Iterator[Machine]:
+def booted(stage: Stage, memory: int = 512,
+           disks: Sequence[pathlib.Path] = ()) -> Iterator[Machine]:
     with (tempfile.TemporaryDirectory(prefix="ashlar-guest-") as scratch,
-          contextlib.closing(Machine(stage, pathlib.Path(scratch), memory)) as machine):
+          contextlib.closing(Machine(stage, pathlib.Path(scratch), memory, disks)) as machine):
         machine.boot()
         yield machine
 

@@ -1,0 +1,65 @@
+"""The scenario of a machine that mounts a volume with the package's unit ashlar-attach@."""
+
+import pathlib
+import re
+import tempfile
+
+import parts
+from attached import SHARED_CLUSTER, START_SECONDS, scenario
+from cluster import Failed, run
+from stage import PAGE, Stage
+from systemd_host import booted, page_blocks
+
+UNIT = "ashlar-attach@db"
+
+
+def package() -> pathlib.Path:
+    """Returns the Debian package, which is built first if it is older than the jars."""
+    target = parts.OPS / "target"
+    built = (target / "ashlar-ops.jar").stat().st_mtime
+    if not any(file.stat().st_mtime > built for file in target.glob("ashlar_*.deb")):
+        version = run(parts.OPS / "bin" / "ashlar", "--version").split()[-1]
+        run(parts.OPS / "package" / "build", version, limit=900)
+    return next(target.glob("ashlar_*.deb"))
+
+
+def disk_with_package(scratch: pathlib.Path) -> pathlib.Path:
+    """Unpacks the package on this machine, because an emulated one would need minutes."""
+    run("dpkg-deb", "--extract", package(), scratch / "files")
+    run("mkfs.ext4", "-q", "-O", "^has_journal", "-d", scratch / "files", scratch / "disk", "1G")
+    return scratch / "disk"
+
+
+@scenario(*SHARED_CLUSTER, slow=True)
+def attach_unit(stage: Stage) -> None:
+    """a guest with systemd mounts a volume as clients.md says. It keeps writing through a restart
+    of the attach unit; a stop unmounts and detaches the volume, and a start mounts it again"""
+    stage.cluster.ashlar("volume", "create", "db", "--size", "64MiB")
+    servers = ",".join("{}:{}".format(*stage.address(name)) for name in stage.cluster.servers)
+    (commands,) = page_blocks("Mount a volume at boot", {
+        "device = /dev/nbd0'": f"device = /dev/nbd0' 'server = {servers}'",
+        "echo 'device": r"printf '%s\n' 'device"}, PAGE)
+    with (tempfile.TemporaryDirectory() as scratch,
+          booted(stage, 1024, [disk_with_package(pathlib.Path(scratch))]) as machine):
+        def do(command: str) -> str:
+            return machine.host.do(command, START_SECONDS)
+
+        do("mount /dev/vdb /mnt && mkdir /etc/ashlar && ln -s /mnt/usr/lib/ashlar /usr/lib"
+           " && cp -a /mnt/usr/bin /usr && cp -a /mnt/usr/lib/systemd /usr/lib")
+        machine.follow(commands)
+        writer = do("systemctl start writer && await_writes && systemctl show -p MainPID writer")
+        stage.say("the page's commands mount the volume")
+
+        if do(f"systemctl restart {UNIT} && await_writes"
+              " && systemctl show -p MainPID writer") != writer:
+            raise Failed("the restart of the unit has interrupted the writer")
+        stage.say("the writer continues through a restart of the unit")
+
+        do(f"systemctl stop {UNIT} && ! systemctl is-failed {UNIT} && ! mountpoint /srv/db"
+           " && ! systemctl is-active writer && ! test -e /sys/block/nbd0/backend")
+        stage.say("a stop ends the writer, unmounts the volume and detaches it")
+
+        do(f"systemctl start {UNIT} && until mountpoint -q /srv/db; do sleep 1; done")
+        stage.say(f"a start mounts it again, and all {do('verify_files')} synced files are right")
+        if re.search(r"I/O error|EXT4-fs error|recovery complete", do("dmesg")):
+            raise Failed("the guest has logged an error, or an unclean unmount")
