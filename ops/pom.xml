@@ -90,6 +90,8 @@
     <ashlar.distribution.skip>true</ashlar.distribution.skip>
     <ashlar.image.skip>true</ashlar.image.skip>
     <test.processes>4</test.processes>
+    <!-- Process tests spend much of their time waiting, so two run at once. -->
+    <test.clusters>2</test.clusters>
   </properties>
 
   <build>
@@ -192,8 +194,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- They spend much of their time waiting, so two run at once. -->
-          <forkCount>2</forkCount>
+          <forkCount>${test.clusters}</forkCount>
           <environmentVariables>
             <!-- The launcher must use this build's jars, and not start a nested Maven build. -->
             <ASHLAR_BUILD>never</ASHLAR_BUILD>
