@@ -179,8 +179,10 @@ public final class ScheduleSelectors {
                             .formatted(Labels.text(labels), backups ? "backup" : "snapshot"));
         }
         List<SelectedVolume> volumes = before.volumes();
-        // Deleting first keeps the command repeatable after an interruption or a refusal.
-        deleteSnapshots(volumes, found, Set.of());
+        if (snapshots) {
+            // Deleting first keeps the command repeatable after an interruption or a refusal.
+            deleteSnapshots(volumes, found, Set.of());
+        }
         found.forEach(id -> cluster.submit(new Command.RemoveSelector(id), Answer.Done.class));
         apply();
         if (snapshots) {
