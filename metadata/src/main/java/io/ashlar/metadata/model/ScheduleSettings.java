@@ -1,5 +1,6 @@
 package io.ashlar.metadata.model;
 
+import java.time.Duration;
 import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.Period;
 import java.util.Comparator;
@@ -16,6 +17,13 @@ import java.util.stream.Stream;
 @Internal
 public record ScheduleSettings(
         Recurrence recurrence, int keep, Optional<BackupTask> backup, Optional<Period> drillEvery) {
+
+    private static final Duration MAX_PERIOD = Duration.ofDays(366);
+
+    /** Whether a period exceeds a year, the limit for snapshots, backups and restore drills. */
+    public static boolean isTooLong(Period every) {
+        return every.seconds() > MAX_PERIOD.toSeconds();
+    }
 
     /** Returns the settings of a snapshot schedule. */
     public static ScheduleSettings ofSnapshots(Recurrence recurrence, int keep) {

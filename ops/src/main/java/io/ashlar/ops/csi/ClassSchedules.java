@@ -1,5 +1,6 @@
 package io.ashlar.ops.csi;
 
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.BackupTask;
@@ -23,13 +24,9 @@ import java.util.stream.Stream;
  * @param store the store for backups and restores; empty if the controller has none
  */
 record ClassSchedules(
-        Optional<SnapshotPlan> snapshots,
-        Optional<BackupPlan> backups,
+        Optional<ScheduleSettings> snapshots,
+        Optional<ScheduleSettings> backups,
         Optional<BackupStoreAccess> store) {
-
-    record SnapshotPlan(Recurrence recurrence, int keep) {}
-
-    record BackupPlan(Recurrence recurrence, BackupTask task, Optional<Period> drillEvery) {}
 
     static final String NO_STORE =
             "the controller has no backup store: set the chart's value backup.store, or --backup-store";
@@ -61,7 +58,6 @@ record ClassSchedules(
                     .flatMap(List::stream)
                     .collect(Collectors.toUnmodifiableSet());
 
-    private static final Duration MAX_PERIOD = Duration.ofDays(366);
 
     /** It leaves room for the temporary snapshots of backups and clones. */
     private static final int MAX_SNAPSHOTS = 200;
@@ -83,11 +79,11 @@ record ClassSchedules(
         return new ClassSchedules(
                 recurrence(parameters, SNAPSHOT_EVERY, SNAPSHOT_AT)
                         .map(times ->
-                                new SnapshotPlan(
+                                ScheduleSettings.ofSnapshots(
                                         times, count(parameters, SNAPSHOT_KEEP, MAX_SNAPSHOTS))),
                 recurrence(parameters, BACKUP_EVERY, BACKUP_AT)
                         .map(times ->
-                                new BackupPlan(
+                                ScheduleSettings.ofBackups(
                                         times,
                                         task(parameters, store),
                                         value(parameters, DRILL_EVERY, ClassSchedules::period))),
@@ -134,7 +130,7 @@ record ClassSchedules(
 
     private static Period period(String text) {
         Period period = Period.parse(text);
-        if (period.seconds() > MAX_PERIOD.toSeconds()) {
+        if (ScheduleSettings.isTooLong(period)) {
             throw new IllegalArgumentException("a period is at most a year, not " + period);
         }
         return period;

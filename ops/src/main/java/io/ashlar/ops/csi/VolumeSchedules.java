@@ -1,5 +1,6 @@
 package io.ashlar.ops.csi;
 
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.rpc.CallFailure;
@@ -41,8 +42,8 @@ final class VolumeSchedules {
                         plan -> labels.put(SNAPSHOT_LABEL, plan.recurrence().every().toString()));
         try {
             label(volume, labels, schedules);
-            schedules.snapshots().ifPresent(plan -> set(volume, plan));
-            schedules.backups().ifPresent(plan -> set(volume, plan));
+            schedules.snapshots().ifPresent(plan -> scheduleSnapshots(volume, plan));
+            schedules.backups().ifPresent(plan -> scheduleBackups(volume, plan));
         } catch (StorageException e) {
             throw new CallFailure(
                     Status.UNAVAILABLE,
@@ -68,7 +69,7 @@ final class VolumeSchedules {
         }
     }
 
-    private void set(String volume, ClassSchedules.SnapshotPlan plan) {
+    private void scheduleSnapshots(String volume, ScheduleSettings plan) {
         cluster.submit(
                 new Command.SetSchedule(
                         List.of(volume),
@@ -78,12 +79,12 @@ final class VolumeSchedules {
                 Answer.Schedules.class);
     }
 
-    private void set(String volume, ClassSchedules.BackupPlan plan) {
+    private void scheduleBackups(String volume, ScheduleSettings plan) {
         cluster.submit(
                 new Command.SetJob(
                                 List.of(volume),
                                 plan.recurrence(),
-                                plan.task(),
+                                plan.backup().orElseThrow(),
                                 System.currentTimeMillis())
                         .withDrills(plan.drillEvery()),
                 Answer.Jobs.class);

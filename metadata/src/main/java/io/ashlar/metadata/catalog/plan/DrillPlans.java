@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.plan;
 
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ExtentId;
@@ -39,13 +40,12 @@ import java.util.Optional;
 /** Validates the commands of restore drills, and turns them into log events. */
 final class DrillPlans {
     private static final int MAX_TEXT = 500;
-    private static final Duration LONGEST_PERIOD = Duration.ofDays(366);
     private static final Decision DONE = new Answered(new Answer.Done());
 
     private DrillPlans() {}
 
     static void check(Period every) {
-        if (every.seconds() > LONGEST_PERIOD.toSeconds()) {
+        if (ScheduleSettings.isTooLong(every)) {
             throw new Refusal(
                     ErrorCode.INVALID,
                     "the period of restore drills is at most a year, not " + every);

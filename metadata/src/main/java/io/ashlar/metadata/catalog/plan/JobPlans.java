@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.plan;
 
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
@@ -99,7 +100,7 @@ final class JobPlans {
     }
 
     static void check(Recurrence recurrence) {
-        if (recurrence.every().seconds() > 366 * DAY) {
+        if (ScheduleSettings.isTooLong(recurrence.every())) {
             throw invalid(
                     "the period of a backup schedule is at most a year, not " + recurrence.every());
         }

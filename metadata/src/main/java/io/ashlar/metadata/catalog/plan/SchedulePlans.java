@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.plan;
 
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
@@ -35,7 +36,6 @@ final class SchedulePlans {
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH-mm-ss'Z'", Locale.ROOT);
 
     private static final long DAY = Duration.ofDays(1).toSeconds();
-    private static final long MAX_PERIOD_SECONDS = 366 * DAY;
 
     /**
      * A run waits for the sizes that a quota needs for half its period, and at least this long. It
@@ -82,7 +82,7 @@ final class SchedulePlans {
     }
 
     static void check(Recurrence recurrence) {
-        if (recurrence.every().seconds() > MAX_PERIOD_SECONDS
+        if (ScheduleSettings.isTooLong(recurrence.every())
                 || recurrence.atSeconds() < 0
                 || recurrence.atSeconds() >= DAY) {
             throw new Refusal(
