@@ -199,7 +199,7 @@ public final class Schema {
                     message(SnapshotRow.class),
                     row ->
                             RequiredAuthentication.isRecordedIn(row.publications())
-                                    ? StorageFormat.SCHEDULE_OPTIONS
+                                    ? StorageFormat.SELECTORS_DRILLS_AND_AUTHENTICATION
                                     : StorageFormat.SNAPSHOTS,
                     TablesView::snapshots);
 
@@ -383,7 +383,7 @@ public final class Schema {
                     "selectors",
                     KeyFormat.NUMBER,
                     message(SelectorRow.class),
-                    StorageFormat.SCHEDULE_OPTIONS);
+                    StorageFormat.SELECTORS_DRILLS_AND_AUTHENTICATION);
 
     /** The volumes that match a selector, and the schedules that were derived for them. */
     public static final TableSpec<VolumeId, SelectedVolume> SELECTED =
@@ -391,7 +391,7 @@ public final class Schema {
                     "selected",
                     KeyFormat.VOLUME,
                     message(SelectedVolume.class),
-                    StorageFormat.SCHEDULE_OPTIONS);
+                    StorageFormat.SELECTORS_DRILLS_AND_AUTHENTICATION);
 
     /** Maps a volume to the number of its changes since it was compared with the selectors. */
     public static final TableSpec<VolumeId, Long> SELECTOR_QUEUE =
@@ -399,7 +399,7 @@ public final class Schema {
                     "selector_queue",
                     KeyFormat.VOLUME,
                     KeyFormat.NUMBER.layout(),
-                    StorageFormat.SCHEDULE_OPTIONS);
+                    StorageFormat.SELECTORS_DRILLS_AND_AUTHENTICATION);
 
     /** The progress of comparing the volumes with the selectors, as named numbers. */
     public static final TableSpec<String, Long> SELECTOR_PROGRESS =
@@ -407,7 +407,7 @@ public final class Schema {
                     "selector_progress",
                     KeyFormat.TEXT,
                     KeyFormat.NUMBER.layout(),
-                    StorageFormat.SCHEDULE_OPTIONS);
+                    StorageFormat.SELECTORS_DRILLS_AND_AUTHENTICATION);
 
     /** An index: the ids of each volume's snapshot schedules and backup schedules. */
     public static final TableSpec<VolumeSchedule, Long> VOLUME_SCHEDULES =
@@ -435,7 +435,7 @@ public final class Schema {
                     "running_drills",
                     KeyFormat.NUMBER,
                     KeyFormat.NUMBER.layout(),
-                    StorageFormat.SCHEDULE_OPTIONS);
+                    StorageFormat.SELECTORS_DRILLS_AND_AUTHENTICATION);
 
     /** Maps the id of a backup schedule to its restore drills. */
     public static final TableSpec<Long, DrillRow> DRILLS =
@@ -443,7 +443,7 @@ public final class Schema {
                     "drills",
                     KeyFormat.NUMBER,
                     message(DrillRow.class),
-                    StorageFormat.SCHEDULE_OPTIONS);
+                    StorageFormat.SELECTORS_DRILLS_AND_AUTHENTICATION);
 
     private Schema() {}
 
@@ -481,7 +481,7 @@ public final class Schema {
      */
     private static StorageFormat formatOfVolume(VolumeRow row) {
         if (RequiredAuthentication.isRecordedIn(row.publications())) {
-            return StorageFormat.SCHEDULE_OPTIONS;
+            return StorageFormat.SELECTORS_DRILLS_AND_AUTHENTICATION;
         }
         if (row.blockBytes() != VolumeRow.DEFAULT_BLOCK_BYTES
                 || !row.labels().isEmpty()

@@ -30,7 +30,7 @@ public enum StorageFormat {
      * Restore drills or schedules by label, which earlier releases would not run, or publications
      * that require authentication.
      */
-    SCHEDULE_OPTIONS(7);
+    SELECTORS_DRILLS_AND_AUTHENTICATION(7);
 
     private final int number;
 
