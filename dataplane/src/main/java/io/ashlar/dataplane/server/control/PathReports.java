@@ -35,14 +35,12 @@ public final class PathReports {
     static final int MAX_ENTRIES = 2048;
 
     private final Holder self;
-    private final MetadataClient client;
+    private final ReportQueue unsent;
     private final Supplier<List<ConnectedHost>> controllers;
-    private final Deque<Query.ReportPaths> unsent = new ArrayDeque<>();
 
     /** What the leader has once {@link #unsent} is empty. */
     private Map<HostSubsystem, NvmeConnection> reported = Map.of();
 
-    private long number;
     private long queuedAt;
 
     /** Whether a leader of an earlier version has refused the last report. */
@@ -51,7 +49,7 @@ public final class PathReports {
     public PathReports(
             Holder self, MetadataClient client, Supplier<List<ConnectedHost>> controllers) {
         this.self = self;
-        this.client = client;
+        this.unsent = new ReportQueue(client);
         this.controllers = controllers;
     }
 
@@ -64,11 +62,10 @@ public final class PathReports {
         if (oldLeader && !isIdleOver(now)) {
             return;
         }
-        // After a failure, the same reports are sent again, because the leader may have the first.
-        if (unsent.isEmpty()) {
+        if (unsent.size() == 0) {
             queueChanges(now);
         }
-        if (!send() && !oldLeader) {
+        if (!send()) {
             queueChanges(now);
             boolean _ = send();
         }
@@ -90,19 +87,15 @@ public final class PathReports {
         List<HostSubsystem> closed =
                 reported.keySet().stream().filter(key -> !all.containsKey(key)).toList();
         int total = changed.size() + closed.size();
-        if (number > 0 && total == 0 && !isIdleOver(now)) {
+        if (!unsent.atStart() && total == 0 && !isIdleOver(now)) {
             return;
         }
-        boolean initial = number == 0;
+        boolean initial = unsent.atStart();
         for (int from = 0; from == 0 || from < total; from += MAX_ENTRIES) {
-            unsent.add(
-                    new Query.ReportPaths(
-                            self.server(),
-                            self.nonce(),
-                            number++,
-                            part(changed, from),
-                            part(closed, from - changed.size()),
-                            !initial || from + MAX_ENTRIES >= total));
+            List<NvmeConnection> changedPart = part(changed, from);
+            List<HostSubsystem> closedPart = part(closed, from - changed.size());
+            boolean complete = !initial || from + MAX_ENTRIES >= total;
+            unsent.add(number -> new Query.ReportPaths(self.server(), self.nonce(), number, changedPart, closedPart, complete));
         }
         reported = all;
         queuedAt = now;
@@ -126,20 +119,12 @@ public final class PathReports {
 
     /** Sends the queued reports. Returns false if the leader needs all connections again. */
     private boolean send() {
-        oldLeader = false;
-        for (; !unsent.isEmpty(); unsent.remove()) {
-            if (client.ask(unsent.element())
-                    instanceof Answer.Rejected(ErrorCode code, String message)) {
-                if (code != ErrorCode.CONFLICT && code != ErrorCode.WRONG_VERSION) {
-                    throw new StorageException(code, message);
-                }
-                unsent.clear();
-                reported = Map.of();
-                number = 0;
-                oldLeader = code == ErrorCode.WRONG_VERSION;
-                return false;
-            }
+        oldLeader = false; // also if sending fails
+        ReportQueue.Outcome outcome = unsent.send();
+        oldLeader = outcome == ReportQueue.Outcome.UNSUPPORTED;
+        if (outcome != ReportQueue.Outcome.SENT) {
+            reported = Map.of();
         }
-        return true;
+        return outcome != ReportQueue.Outcome.GAP;
     }
 }

@@ -57,7 +57,7 @@ public final class SizeReports {
     }
 
     private final Holder self;
-    private final MetadataClient client;
+    private final ReportQueue unsent;
     private final Map<DeviceId, Source> devices = new ConcurrentHashMap<>();
     private final Map<DeviceId, CompletableFuture<Optional<List<MirrorSpace>>>> asked =
             new HashMap<>();
@@ -67,14 +67,12 @@ public final class SizeReports {
     private Map<MirrorId, MirrorSpace> reported = Map.of();
 
     private List<DeviceId> listed = List.of();
-    private final Deque<Query.ReportSizes> unsent = new ArrayDeque<>();
-    private long number;
     private long queuedAt;
     private Duration pause = INTERVAL;
 
     public SizeReports(Holder self, MetadataClient client) {
         this.self = self;
-        this.client = client;
+        this.unsent = new ReportQueue(client);
     }
 
     /** Adds a device. Thread-safe. */
@@ -94,8 +92,7 @@ public final class SizeReports {
      */
     public void poll(long now) {
         pollDevices();
-        // After a failure, the same reports are sent again, because the leader may have the first.
-        if (unsent.isEmpty()) {
+        if (unsent.size() == 0) {
             queueChanges(now);
         }
         boolean counting =
@@ -147,7 +144,7 @@ public final class SizeReports {
                 .map(MirrorSpace::empty)
                 .forEach(changed::add);
         List<DeviceId> next = List.copyOf(latest.keySet());
-        if (number > 0
+        if (!unsent.atStart()
                 && changed.isEmpty()
                 && next.equals(listed)
                 && now - queuedAt < IDLE_INTERVAL.toNanos()) {
@@ -172,25 +169,19 @@ public final class SizeReports {
     }
 
     private void queue(List<MirrorSpace> changed, List<DeviceId> complete) {
-        unsent.add(new Query.ReportSizes(self.server(), self.nonce(), number++, changed, complete));
+        unsent.add(number -> new Query.ReportSizes(self.server(), self.nonce(), number, changed, complete));
     }
 
     /** Sends the queued reports. Returns false if the leader needs all sizes again. */
     private boolean send() {
-        for (; !unsent.isEmpty(); unsent.remove()) {
-            if (client.ask(unsent.element())
-                    instanceof Answer.Rejected(ErrorCode code, String message)) {
-                if (code != ErrorCode.CONFLICT && code != ErrorCode.WRONG_VERSION) {
-                    throw new StorageException(code, message);
-                }
-                unsent.clear();
-                reported = Map.of();
-                listed = List.of();
-                number = 0;
-                pause = code == ErrorCode.WRONG_VERSION ? OLD_LEADER_INTERVAL : pause;
-                return code == ErrorCode.WRONG_VERSION;
-            }
+        ReportQueue.Outcome outcome = unsent.send();
+        if (outcome != ReportQueue.Outcome.SENT) {
+            reported = Map.of();
+            listed = List.of();
         }
-        return true;
+        if (outcome == ReportQueue.Outcome.UNSUPPORTED) {
+            pause = OLD_LEADER_INTERVAL;
+        }
+        return outcome != ReportQueue.Outcome.GAP;
     }
 }

@@ -1,0 +1,69 @@
+package io.ashlar.dataplane.server.control;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.LongFunction;
+
+/**
+ * Numbers incremental reports, and sends them to the leader in order. Report 0 replaces all earlier
+ * ones. After a failure, the same reports are sent again, because the leader may have the first.
+ * One thread calls it.
+ */
+final class ReportQueue {
+    /** The result of sending. After a refusal, the queue is empty, and the next report is 0. */
+    enum Outcome {
+        SENT,
+        /** The leader lacks an earlier report. */
+        GAP,
+        /** The leader's version does not know the report. */
+        UNSUPPORTED
+    }
+
+    private final MetadataClient client;
+    private final Deque<Query> unsent = new ArrayDeque<>();
+    private long number;
+
+    ReportQueue(MetadataClient client) {
+        this.client = client;
+    }
+
+    /** Whether the next report is number 0. */
+    boolean atStart() {
+        return number == 0;
+    }
+
+    /** Returns the number of reports that the leader has not confirmed. */
+    int size() {
+        return unsent.size();
+    }
+
+    /** Queues the report that the function builds from its number. */
+    void add(LongFunction<Query> report) {
+        unsent.add(report.apply(number++));
+    }
+
+    /**
+     * Sends the queued reports.
+     *
+     * @throws StorageException if a report fails; it stays in the queue
+     */
+    Outcome send() {
+        for (; !unsent.isEmpty(); unsent.remove()) {
+            if (client.ask(unsent.element())
+                    instanceof Answer.Rejected(ErrorCode code, String message)) {
+                if (code != ErrorCode.CONFLICT && code != ErrorCode.WRONG_VERSION) {
+                    throw new StorageException(code, message);
+                }
+                unsent.clear();
+                number = 0;
+                return code == ErrorCode.CONFLICT ? Outcome.GAP : Outcome.UNSUPPORTED;
+            }
+        }
+        return Outcome.SENT;
+    }
+}
