@@ -1,8 +1,8 @@
 package io.ashlar.metadata.model;
 
-import java.time.Duration;
 import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.Period;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;

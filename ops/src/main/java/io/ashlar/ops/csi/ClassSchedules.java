@@ -1,14 +1,13 @@
 package io.ashlar.ops.csi;
 
-import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.SnapshotSchedules;
 import io.ashlar.ops.action.StoreLocation;
-import java.time.Duration;
 import java.time.LocalTime;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +56,6 @@ record ClassSchedules(
                             BACKUP_OPTIONS)
                     .flatMap(List::stream)
                     .collect(Collectors.toUnmodifiableSet());
-
 
     /** It leaves room for the temporary snapshots of backups and clones. */
     private static final int MAX_SNAPSHOTS = 200;

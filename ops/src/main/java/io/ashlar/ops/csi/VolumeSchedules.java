@@ -1,6 +1,5 @@
 package io.ashlar.ops.csi;
 
-import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.rpc.CallFailure;
@@ -9,6 +8,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.VolumeRow;
 import java.util.HashMap;
 import java.util.List;

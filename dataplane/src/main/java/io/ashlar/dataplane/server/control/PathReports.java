@@ -1,18 +1,13 @@
 package io.ashlar.dataplane.server.control;
 
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.NodeNqn;
 import io.ashlar.dataplane.nvme.ConnectedHost;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.NvmeConnection;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -95,7 +90,14 @@ public final class PathReports {
             List<NvmeConnection> changedPart = part(changed, from);
             List<HostSubsystem> closedPart = part(closed, from - changed.size());
             boolean complete = !initial || from + MAX_ENTRIES >= total;
-            unsent.add(number -> new Query.ReportPaths(self.server(), self.nonce(), number, changedPart, closedPart, complete));
+            unsent.add(number ->
+                    new Query.ReportPaths(
+                            self.server(),
+                            self.nonce(),
+                            number,
+                            changedPart,
+                            closedPart,
+                            complete));
         }
         reported = all;
         queuedAt = now;

@@ -1,18 +1,13 @@
 package io.ashlar.dataplane.server.control;
 
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.MirrorSpace;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -169,7 +164,8 @@ public final class SizeReports {
     }
 
     private void queue(List<MirrorSpace> changed, List<DeviceId> complete) {
-        unsent.add(number -> new Query.ReportSizes(self.server(), self.nonce(), number, changed, complete));
+        unsent.add(number ->
+                new Query.ReportSizes(self.server(), self.nonce(), number, changed, complete));
     }
 
     /** Sends the queued reports. Returns false if the leader needs all sizes again. */

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.plan;
 
-import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ExtentId;
@@ -27,12 +26,12 @@ import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.Utf8;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

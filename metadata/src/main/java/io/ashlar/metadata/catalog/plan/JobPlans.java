@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.plan;
 
-import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
@@ -24,6 +23,7 @@ import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
 import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.Utf8;
 import io.ashlar.metadata.model.VolumeRow;

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.plan;
 
-import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
@@ -17,6 +16,7 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
