@@ -8,9 +8,6 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.JobRow;
-import io.ashlar.metadata.model.RewriteRow;
-import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.ops.action.ClaimName;
 import io.ashlar.ops.csi.Kubernetes.Claim;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,8 +39,7 @@ final class ClaimMonitor {
 
     private final Cluster cluster;
     private final Kubernetes kubernetes;
-    private final Restores restores;
-    private final OperationLocks locks;
+    private final AbandonedRestores abandoned;
     private final InstantSource clock;
 
     /** The claims with which this process has labelled volumes, by volume. */
@@ -59,8 +55,7 @@ final class ClaimMonitor {
             InstantSource clock) {
         this.cluster = cluster;
         this.kubernetes = kubernetes;
-        this.restores = restores;
-        this.locks = locks;
+        this.abandoned = new AbandonedRestores(cluster, kubernetes, restores, locks);
         this.clock = clock;
     }
 
@@ -83,7 +78,11 @@ final class ClaimMonitor {
             bound.forEach(this::label);
             reportFailedBackups();
         });
-        attempt(this::discardAbandonedRestores);
+        attempt(() ->
+                abandoned
+                        .candidates(clock.instant())
+                        .forEach((volume, claim) ->
+                                attempt(() -> abandoned.discardIfAbandoned(volume, claim))));
     }
 
     private static void attempt(Runnable step) {
@@ -152,33 +151,5 @@ final class ClaimMonitor {
         return due && all.runners().isEmpty()
                 ? Optional.of("the backup to %s is due, but no runner is alive".formatted(store))
                 : Optional.empty();
-    }
-
-    /** A restarted provisioner has forgotten the calls that it began for claims that are gone. */
-    private void discardAbandonedRestores() {
-        Map<String, ClaimName> unfinished = new HashMap<>(restores.begun());
-        Query all = new Query.ListRewrites(Optional.empty(), Optional.empty());
-        for (RewriteRow rewrite : cluster.ask(all, Answer.Rewrites.class).rows()) {
-            read(rewrite.volume())
-                    .ifPresent(volume ->
-                            Restores.claimOf(volume)
-                                    .ifPresent(claim -> unfinished.put(volume.name(), claim)));
-        }
-        unfinished.forEach((volume, claim) -> attempt(() -> discardIfAbandoned(volume, claim)));
-    }
-
-    private Optional<VolumeRow> read(VolumeId id) {
-        return NamedSnapshot.read(cluster, new Query.ReadVolume(id)).map(view -> view.volume());
-    }
-
-    private void discardIfAbandoned(String volume, ClaimName claim) {
-        if (kubernetes.claimOf(volume, claim).isEmpty()) {
-            locks.run(
-                    volume,
-                    () -> {
-                        restores.discard(volume);
-                        return volume;
-                    });
-        }
     }
 }

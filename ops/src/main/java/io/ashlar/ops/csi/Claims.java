@@ -57,12 +57,11 @@ final class Claims {
         Optional<ClaimName> name = claimName(wanted.parameters());
         Optional<Kubernetes.Claim> claim =
                 name.flatMap(given -> kubernetes.flatMap(api -> api.claimOf(volume, given)));
-        Optional<RestoreSource> source =
-                claim.flatMap(found -> RestoreSource.of(found, allowedRestores));
+        Optional<RestoreSource> source = claim.flatMap(found -> sourceOf(volume, found));
         if (source.isPresent()) {
             restore(volume, name.orElseThrow(), source.get(), planned, wanted, policy);
         } else {
-            restores.discard(volume); // the claim or its annotation may have been deleted
+            restores.discard(volume); // the claim may have been deleted
         }
         if (kubernetes.isPresent() && claim.isEmpty()) {
             requireExisting(volume, name);
@@ -70,6 +69,18 @@ final class Claims {
         String storageClass = claim.map(Kubernetes.Claim::storageClass).orElse("");
         Map<String, String> labels = name.map(known -> known.labels(storageClass)).orElse(Map.of());
         return new Prepared(source, () -> schedules.set(volume, labels, planned));
+    }
+
+    /**
+     * Applying a claim's usual manifest removes the annotation, and must not give an empty volume.
+     */
+    private Optional<RestoreSource> sourceOf(String volume, Kubernetes.Claim claim) {
+        return RestoreSource.of(claim, allowedRestores)
+                .or(() ->
+                        restores.sourceOf(volume)
+                                .map(text ->
+                                        RestoreSource.parse(
+                                                text, claim.name().namespace(), allowedRestores)));
     }
 
     private Optional<ClaimName> claimName(Map<String, String> parameters) {

@@ -39,7 +39,8 @@ record RestoreSource(ClaimName claim, Optional<String> backup) {
                 .map(text -> parse(text.strip(), target.name().namespace(), allowed));
     }
 
-    private static RestoreSource parse(String text, String target, Set<String> allowed) {
+    /** Parses the annotation's value, for a claim in the namespace {@code target}. */
+    static RestoreSource parse(String text, String target, Set<String> allowed) {
         Matcher form = FORM.matcher(text);
         if (!form.matches()) {
             throw Requests.invalid(

@@ -24,6 +24,7 @@ import io.ashlar.ops.backup.Backup;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -34,8 +35,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +48,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Restores implements AutoCloseable {
 
-    /** Names the claim of a volume until it is restored. No selector of a claim matches it yet. */
+    /** Names the claim of a restored volume until a call returns it. No selector matches it yet. */
     static final String CLAIM_LABEL = "csi.ashlar.io/restoring-for";
 
     private static final String SOURCE_LABEL = "csi.ashlar.io/restored-from";
@@ -71,10 +72,15 @@ final class Restores implements AutoCloseable {
             VolumePolicy policy,
             boolean encrypted) {}
 
+    private record Failure(Request request, String message) {}
+
     private final Cluster cluster;
     private final Supplier<WrappedKey> newKey;
     private final Duration callTime;
     private final Map<String, Attempt> attempts = new ConcurrentHashMap<>();
+
+    /** The last failed attempt for each volume, until one succeeds or the restore is discarded. */
+    private final Map<String, Failure> failures = new ConcurrentHashMap<>();
 
     /** Lookups have their own threads, so that a wrong request is refused while others copy. */
     private final ExecutorService lookups = pool("restore-lookup-");
@@ -104,7 +110,7 @@ final class Restores implements AutoCloseable {
         String volume = request.volume();
         Attempt attempt = attempts.get(volume);
         if (attempt == null || !attempt.request.equals(request)) {
-            discard(volume);
+            stop(volume, row -> !isCopyOf(row, request.source()));
             Optional<VolumeRow> existing = find(volume);
             if (existing.filter(row -> claimOf(row).isEmpty()).isPresent()) {
                 return;
@@ -114,8 +120,28 @@ final class Restores implements AutoCloseable {
         }
         Optional<Throwable> failure = await(attempt);
         if (failure.isPresent()) {
-            throw described(request, failure.get());
+            RuntimeException error = described(request, failure.get());
+            failures.put(volume, new Failure(request, String.valueOf(error.getMessage())));
+            throw error;
         }
+        failures.remove(volume);
+    }
+
+    /** Returns the source of a restore that has begun, and whose volume no call has returned. */
+    Optional<String> sourceOf(String volume) {
+        return Optional.ofNullable(attempts.get(volume))
+                .map(attempt -> attempt.request)
+                .or(() -> Optional.ofNullable(failures.get(volume)).map(Failure::request))
+                .map(request -> request.source().toString())
+                .or(() ->
+                        find(volume)
+                                .filter(row -> claimOf(row).isPresent())
+                                .map(row -> row.labels().get(SOURCE_LABEL)));
+    }
+
+    private static boolean isCopyOf(VolumeRow volume, RestoreSource source) {
+        return RepeatableRestore.hasRestored(id(volume.name()), volume)
+                && source.toString().equals(volume.labels().get(SOURCE_LABEL));
     }
 
     /**
@@ -130,8 +156,7 @@ final class Restores implements AutoCloseable {
                                         Status.ABORTED,
                                         "the restore of '%s' must begin again: another process has deleted or replaced its volume"
                                                 .formatted(source)));
-        if (!RepeatableRestore.hasRestored(id(volume.name()), volume)
-                || !source.toString().equals(volume.labels().get(SOURCE_LABEL))) {
+        if (!isCopyOf(volume, source)) {
             throw new CallFailure(
                     Status.ALREADY_EXISTS,
                     "volume '%s' exists, and is not a complete restore of '%s': create the claim again"
@@ -139,8 +164,16 @@ final class Restores implements AutoCloseable {
         }
     }
 
-    /** Cancels the restore of a volume, and deletes the volume if it is partly restored. */
+    /** Cancels the restore of a volume, and deletes the volume unless a call has returned it. */
     void discard(String volume) {
+        stop(volume, _ -> true);
+        failures.remove(volume);
+    }
+
+    /**
+     * Cancels a restore. Deletes its volume if it is partial, or unwanted and was never returned.
+     */
+    private void stop(String volume, Predicate<VolumeRow> unwanted) {
         Attempt attempt = attempts.get(volume);
         if (attempt != null) {
             attempt.cancelled = true;
@@ -148,7 +181,9 @@ final class Restores implements AutoCloseable {
         }
         try {
             find(volume)
-                    .filter(row -> RepeatableRestore.isRestoring(id(volume), row))
+                    .filter(row ->
+                            RepeatableRestore.isRestoring(id(volume), row)
+                                    || (claimOf(row).isPresent() && unwanted.test(row)))
                     .ifPresent(this::delete);
         } catch (StorageException e) {
             // The status must not be a final one, because the volume may still exist.
@@ -174,9 +209,10 @@ final class Restores implements AutoCloseable {
 
     /** Returns the claims of the restores that this process has begun, by volume. */
     Map<String, ClaimName> begun() {
-        return attempts.values().stream()
-                .map(attempt -> attempt.request)
-                .collect(Collectors.toMap(Request::volume, Request::claim));
+        Map<String, ClaimName> claims = new HashMap<>();
+        failures.forEach((volume, failure) -> claims.put(volume, failure.request().claim()));
+        attempts.forEach((volume, attempt) -> claims.put(volume, attempt.request.claim()));
+        return claims;
     }
 
     /** Returns the claim for which a volume is being restored, by whichever controller. */
@@ -264,11 +300,19 @@ final class Restores implements AutoCloseable {
             }
         }
 
+        /**
+         * Repeats the last failure, because the provisioner drops most events of a long restore.
+         */
         CallFailure inProgress() {
+            String earlier =
+                    Optional.ofNullable(failures.get(request.volume()))
+                            .filter(failure -> failure.request().equals(request))
+                            .map(failure -> ". The last attempt failed: " + failure.message())
+                            .orElse("");
             return new CallFailure(
                     Status.ABORTED,
-                    "the restore of '%s' is in progress: %s"
-                            .formatted(request.source(), cancelled ? "stopping" : state));
+                    "the restore of '%s' is in progress: %s%s"
+                            .formatted(request.source(), cancelled ? "stopping" : state, earlier));
         }
 
         private Backup lookUp() {

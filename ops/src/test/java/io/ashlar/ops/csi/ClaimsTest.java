@@ -1,6 +1,7 @@
 package io.ashlar.ops.csi;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -306,6 +307,81 @@ class ClaimsTest {
     void aClaimThatCannotBeRestoredGetsNoEmptyVolume(
             String annotation, Status status, String phrase) {
         assertRefused(status, phrase, claim("1", annotation, ""));
+    }
+
+    @Test
+    void aFailedRestoreIsRepeatedAfterItsAnnotationIsRemoved() {
+        String phrase = "cannot restore 'shop/db'";
+        assertRefused(Status.NOT_FOUND, phrase, claim("1", RestoreSource.ANNOTATION + "=db", ""));
+        assertRefused(Status.NOT_FOUND, phrase, claim("1", "", ""));
+
+        api.deleteClaim("shop", "db");
+        monitor.check();
+        assertEquals(Map.of(), restores.begun());
+    }
+
+    /** Leaves pvc-1 as a restore of 'db' that has ended, and that no call has returned. */
+    private void restoreWithoutReturning() {
+        create("1", claim("1", "", ""));
+        catalog.submit(
+                new Command.SetLabels(
+                        "pvc-1",
+                        pairs(
+                                "ashlar.io/restored-by=%s csi.ashlar.io/restored-from=shop/db %s=shop/db"
+                                        .formatted(Restores.id("pvc-1"), Restores.CLAIM_LABEL)),
+                        Set.of()));
+    }
+
+    private boolean exists(String volume) {
+        return new ClusterRequests(cluster).findVolume(volume).isPresent();
+    }
+
+    @Test
+    void aRestoreThatWasNeverReturnedIsReplacedWhenItsAnnotationChanges() {
+        restoreWithoutReturning();
+        Map<String, String> changed = claim("1", RestoreSource.ANNOTATION + "=other", "");
+
+        assertEquals(
+                Status.NOT_FOUND,
+                assertThrows(CallFailure.class, () -> create("1", changed)).status());
+        assertFalse(exists("pvc-1"));
+    }
+
+    @Test
+    void aRestoreWhoseClaimIsDeletedIsNotScheduledForBackups() {
+        restoreWithoutReturning();
+        Map<String, String> parameters = claim("1", RestoreSource.ANNOTATION + "=db", SCHEDULES);
+        api.deleteClaim("shop", "db");
+
+        assertEquals(
+                Status.NOT_FOUND,
+                assertThrows(CallFailure.class, () -> create("1", parameters)).status());
+        assertFalse(exists("pvc-1"));
+    }
+
+    @Test
+    void aRestoreThatNoProvisionerCollectsIsDeletedOnlyAfterItsClaim() {
+        restoreWithoutReturning();
+        for (int scan = 0; scan < 3; scan++) {
+            monitor.check();
+            now = now.plus(Duration.ofMinutes(31));
+        }
+        assertTrue(exists("pvc-1"));
+
+        api.deleteClaim("shop", "db");
+        monitor.check();
+        assertFalse(exists("pvc-1"));
+    }
+
+    /** Its claim may be in another Kubernetes cluster, whose provisioner is about to collect it. */
+    @Test
+    void aRestoreThatHasJustEndedIsKeptAlthoughItsClaimIsUnknown() {
+        restoreWithoutReturning();
+        api.deleteClaim("shop", "db");
+        monitor.check();
+        monitor.check();
+
+        assertTrue(exists("pvc-1"));
     }
 
     /** Another controller deletes a restored volume, and may have begun to restore it again. */

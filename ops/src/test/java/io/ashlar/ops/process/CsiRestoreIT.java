@@ -3,7 +3,6 @@ package io.ashlar.ops.process;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -205,12 +204,11 @@ class CsiRestoreIT {
     }
 
     @Test
-    void aPartlyRestoredVolumeIsNotReturnedAfterItsAnnotationIsRemoved() {
+    void aRestoreContinuesAfterItsAnnotationIsRemoved() {
         assertTrue(killAfter(1, claim("copy", "2", 32, Map.of(RESTORE, "db"))));
         controller = startController();
-        VolumeRow partial = find("pvc-2").orElseThrow();
-        controller.call(CREATE, claim("copy", "2", 32, Map.of()), Created.class);
-        assertNotEquals(partial.id(), find("pvc-2").orElseThrow().id());
+
+        assertRestored(claim("copy", "2", 32, Map.of()));
     }
 
     @Test
