@@ -6,6 +6,7 @@ import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.LabelledBackup;
 import io.ashlar.ops.report.ClaimBackupsReport;
+import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -153,17 +154,30 @@ public final class ClaimBackups {
      * not silently take the place of those with the data.
      */
     Backup newest(ClaimName claim) {
+        List<LabelledBackup> own = of(claim);
         Map<String, LabelledBackup> newestByVolume = new LinkedHashMap<>();
-        for (LabelledBackup each : of(claim)) {
-            newestByVolume.put(each.backup().cluster() + "/" + each.backup().volumeId(), each);
-        }
-        List<LabelledBackup> candidates = newestFirst(List.copyOf(newestByVolume.values()));
+        own.forEach(each -> newestByVolume.merge(volumeKey(each), each, ClaimBackups::later));
+        List<LabelledBackup> candidates =
+                newestByVolume.values().stream()
+                        .sorted(Comparator.comparingLong(each -> -usedAt(each)))
+                        .toList();
         LabelledBackup newest = candidates.getFirst();
         if (candidates.size() > 1 && !newest.labels().containsKey(RepeatableRestore.RESTORED_BY)) {
             throw new StorageException(
                     ErrorCode.INVALID,
                     "claim '%s' was created again without a restore, so its newest backup may lack the earlier data: name a backup after '@'. The last backups of its volumes are %s"
                             .formatted(claim, names(candidates)));
+        }
+        if (candidates.size() > 1 && overlaps(newest, candidates.get(1), own)) {
+            throw new StorageException(
+                    ErrorCode.INVALID,
+                    "several volumes were backed up as claim '%s' in the same period: name a backup after '@'. The last backups of its volumes are %s"
+                            .formatted(
+                                    claim,
+                                    candidates.stream()
+                                            .limit(MAX_NAMED)
+                                            .map(each -> fullName(each.backup()))
+                                            .collect(Collectors.joining(", "))));
         }
         if (hasUnknownVolume()) {
             throw new StorageException(
@@ -172,6 +186,37 @@ public final class ClaimBackups {
                             .formatted(claim, newest.backup().name()));
         }
         return newest.backup();
+    }
+
+    private static String volumeKey(LabelledBackup each) {
+        return each.backup().cluster() + "/" + each.backup().volumeId();
+    }
+
+    /** Only the backups of a renamed volume, which are in two directories, are compared by time. */
+    private static LabelledBackup later(LabelledBackup first, LabelledBackup next) {
+        return first.backup().volume().equals(next.backup().volume())
+                        || first.backup().atMillis() <= next.backup().atMillis()
+                ? next
+                : first;
+    }
+
+    /** Returns the time of the claim's data in a backup. A released volume has no later data. */
+    private static long usedAt(LabelledBackup each) {
+        long at = each.backup().atMillis();
+        String released = each.labels().get(ClaimName.RELEASED_LABEL);
+        try {
+            return released == null ? at : Math.min(at, Instant.parse(released).toEpochMilli());
+        } catch (DateTimeException | ArithmeticException _) {
+            return at; // anyone who may label the volume can change the value
+        }
+    }
+
+    /** Whether {@code other} is later than some backup of the volume of {@code newest}. */
+    private static boolean overlaps(
+            LabelledBackup newest, LabelledBackup other, List<LabelledBackup> all) {
+        return all.stream()
+                .anyMatch(each ->
+                        volumeKey(each).equals(volumeKey(newest)) && usedAt(each) < usedAt(other));
     }
 
     /** Only a readable backup says to which claim a volume belongs. */

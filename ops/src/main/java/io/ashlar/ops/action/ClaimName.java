@@ -13,6 +13,12 @@ public record ClaimName(String namespace, String name) {
     private static final String NAME_LABEL = "csi.ashlar.io/claim";
     private static final String CLASS_LABEL = "csi.ashlar.io/storage-class";
 
+    /**
+     * The time at which the claim was deleted. A volume that Kubernetes retains keeps its other
+     * labels and its backup schedule.
+     */
+    public static final String RELEASED_LABEL = "csi.ashlar.io/released-at";
+
     /** Returns the claim that the labels of a volume or backup name. */
     public static Optional<ClaimName> of(Map<String, String> labels) {
         String namespace = labels.get(NAMESPACE_LABEL);

@@ -8,6 +8,9 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.action.ClaimName;
+import io.ashlar.ops.csi.Kubernetes.Binding;
 import io.ashlar.ops.csi.Kubernetes.Claim;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,14 +38,14 @@ final class ClaimMonitor {
 
     private record Warning(Claim claim, String message) {}
 
-    private record Labelled(Claim claim, VolumeId volume) {}
+    private record Labelled(Binding binding, VolumeRow volume) {}
 
     private final Cluster cluster;
     private final Kubernetes kubernetes;
     private final AbandonedRestores abandoned;
     private final InstantSource clock;
 
-    /** The claims with which this process has labelled volumes, by volume. */
+    /** The bindings with which this process has labelled volumes, by volume. */
     private final Map<String, Labelled> labelled = new HashMap<>();
 
     private final Map<Warning, Instant> reported = new HashMap<>();
@@ -73,9 +76,9 @@ final class ClaimMonitor {
 
     void check() {
         attempt(() -> {
-            Map<String, Claim> bound = kubernetes.boundClaims();
-            labelled.keySet().retainAll(bound.keySet());
-            bound.forEach(this::label);
+            Map<String, Binding> bindings = kubernetes.bindings();
+            labelled.keySet().retainAll(bindings.keySet());
+            bindings.forEach(this::label);
             reportFailedBackups();
         });
         attempt(() ->
@@ -95,16 +98,27 @@ final class ClaimMonitor {
         }
     }
 
-    private void label(String volume, Claim claim) {
+    private void label(String volume, Binding binding) {
         Labelled known = labelled.get(volume);
-        if (known != null && known.claim().equals(claim)) {
+        if (known != null && known.binding().equals(binding)) {
             return;
         }
+        Claim claim = binding.claim();
         Command command =
-                new Command.SetLabels(volume, claim.name().labels(claim.storageClass()), Set.of());
+                binding.releasedAt()
+                        .map(at ->
+                                new Command.SetLabels(
+                                        volume,
+                                        Map.of(ClaimName.RELEASED_LABEL, at.toString()),
+                                        Set.of()))
+                        .orElseGet(() ->
+                                new Command.SetLabels(
+                                        volume,
+                                        claim.name().labels(claim.storageClass()),
+                                        Set.of(ClaimName.RELEASED_LABEL)));
         try {
-            VolumeId id = cluster.submit(command, Answer.Volume.class).view().volume().id();
-            labelled.put(volume, new Labelled(claim, id));
+            VolumeRow row = cluster.submit(command, Answer.Volume.class).view().volume();
+            labelled.put(volume, new Labelled(binding, row));
         } catch (StorageException e) {
             if (e.code() != ErrorCode.NOT_FOUND && e.code() != ErrorCode.INVALID) {
                 throw e;
@@ -117,7 +131,9 @@ final class ClaimMonitor {
         Instant now = clock.instant();
         reported.values().removeIf(at -> !now.isBefore(at.plus(REPEAT)));
         Map<VolumeId, Claim> claims = new HashMap<>();
-        labelled.values().forEach(each -> claims.put(each.volume(), each.claim()));
+        labelled.values().stream()
+                .filter(each -> each.binding().releasedAt().isEmpty())
+                .forEach(each -> claims.put(each.volume().id(), each.binding().claim()));
         Answer.Jobs jobs = cluster.ask(new Query.ListJobs(List.of()), Answer.Jobs.class);
         for (JobRow job : jobs.jobs()) {
             Optional<String> problem = problem(job, jobs);

@@ -1,6 +1,7 @@
 package io.ashlar.ops.csi;
 
 import io.ashlar.ops.action.ClaimName;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
@@ -29,9 +30,17 @@ interface Kubernetes {
     Optional<Claim> claim(ClaimName name);
 
     /**
-     * Returns the claims that are bound to this driver's volumes, by volume, without annotations.
+     * The claim of a PersistentVolume, without its annotations.
+     *
+     * @param releasedAt present if the claim was deleted, and the volume is retained
      */
-    Map<String, Claim> boundClaims();
+    record Binding(Claim claim, Optional<Instant> releasedAt) {}
+
+    /**
+     * Returns the bindings of this driver's volumes, by volume. Kubernetes before 1.29 does not say
+     * when it has released a volume, so those are left out.
+     */
+    Map<String, Binding> bindings();
 
     /** Adds a warning to the events of a claim. */
     void warn(Claim claim, String reason, String message);

@@ -71,8 +71,8 @@ final class KubernetesApi implements Kubernetes {
     }
 
     @Override
-    public Map<String, Claim> boundClaims() {
-        Map<String, Claim> claims = new HashMap<>();
+    public Map<String, Binding> bindings() {
+        Map<String, Binding> bindings = new HashMap<>();
         String next = "";
         do {
             String path = "persistentvolumes?limit=" + PAGE + "&continue=" + encode(next);
@@ -80,15 +80,39 @@ final class KubernetesApi implements Kubernetes {
                     request(path, Optional.empty())
                             .orElseThrow(() -> failure("it has no persistent volumes"));
             for (JsonNode volume : page.path("items")) {
-                JsonNode spec = volume.path("spec");
-                if (spec.at("/csi/driver").asText().equals(Identity.DRIVER)
-                        && volume.at("/status/phase").asText().equals("Bound")) {
-                    claims.putIfAbsent(spec.at("/csi/volumeHandle").asText(), claimOf(spec));
+                if (volume.at("/spec/csi/driver").asText().equals(Identity.DRIVER)) {
+                    bindingOf(volume)
+                            .ifPresent(binding ->
+                                    bindings.merge(
+                                            volume.at("/spec/csi/volumeHandle").asText(),
+                                            binding,
+                                            KubernetesApi::preferBound));
                 }
             }
             next = page.at("/metadata/continue").asText("");
         } while (!next.isEmpty());
-        return claims;
+        return bindings;
+    }
+
+    private static Binding preferBound(Binding first, Binding second) {
+        return first.releasedAt().isEmpty() ? first : second;
+    }
+
+    private static Optional<Binding> bindingOf(JsonNode volume) {
+        Claim claim = claimOf(volume.path("spec"));
+        String phase = volume.at("/status/phase").asText();
+        String since = volume.at("/status/lastPhaseTransitionTime").asText("");
+        if (phase.equals("Bound")) {
+            return Optional.of(new Binding(claim, Optional.empty()));
+        }
+        boolean retained =
+                phase.equals("Released")
+                        && volume.at("/spec/persistentVolumeReclaimPolicy")
+                                .asText()
+                                .equals("Retain");
+        return retained && !since.isEmpty()
+                ? Optional.of(new Binding(claim, Optional.of(Instant.parse(since))))
+                : Optional.empty();
     }
 
     private static Claim claimOf(JsonNode volumeSpec) {

@@ -11,6 +11,7 @@ import io.ashlar.ops.backup.LabelledBackup;
 import io.ashlar.ops.backup.SampleBackups;
 import io.ashlar.ops.report.ClaimBackupsReport;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -69,6 +70,42 @@ class ClaimBackupsTest {
 
         Backup afterRestore = add(DB, 3, "wednesday", 3, true);
         assertEquals(afterRestore, backups.newest(DB));
+    }
+
+    @Test
+    void aRetainedVolumeThatIsStillBackedUpDoesNotReplaceItsSuccessor() {
+        add(DB, 1, "before", 1000, true);
+        Backup released = add(DB, 1, "after", 5000, true);
+        Map<String, String> labels = new HashMap<>(store.removeLast().labels());
+        labels.put(ClaimName.RELEASED_LABEL, "1970-01-01T00:00:02Z");
+        store.add(new LabelledBackup(released, labels));
+        assertEquals(released, backups.newest(DB));
+
+        add(DB, 2, "restored", 3000, true);
+        Backup current = add(DB, 2, "current", 4000, true);
+        assertEquals(current, backups.newest(DB));
+    }
+
+    @Test
+    void neitherOfTwoVolumesThatAreBackedUpAsOneClaimIsChosen() {
+        add(DB, 1, "monday", 1, true);
+        add(DB, 1, "wednesday", 3, true);
+        add(DB, 2, "tuesday", 2, true);
+
+        assertTrue(
+                refusal(() -> backups.newest(DB)).endsWith("are pvc-1@wednesday, pvc-2@tuesday"));
+    }
+
+    @Test
+    void aRenamedVolumeHasItsNewestBackupInEitherDirectory() {
+        Backup newest = add(DB, 1, "tuesday", 2, false);
+        store.add(
+                new LabelledBackup(
+                        SampleBackups.describe("renamed", 1, "monday", 1), DB.labels("gold")));
+        assertEquals(newest, backups.newest(DB));
+
+        Collections.reverse(store);
+        assertEquals(newest, backups.newest(DB));
     }
 
     @Test

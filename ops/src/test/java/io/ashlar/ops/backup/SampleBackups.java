@@ -10,10 +10,15 @@ public final class SampleBackups {
 
     /** Returns the description of a backup of the volume {@code pvc-ID} that is in no store. */
     public static Backup describe(long volumeId, String name, long atMillis) {
+        return describe("pvc-" + volumeId, volumeId, name, atMillis);
+    }
+
+    /** Returns the description of a backup that is in no store. */
+    public static Backup describe(String volume, long volumeId, String name, long atMillis) {
         return new Backup(
                 1,
                 "cluster",
-                "pvc-" + volumeId,
+                volume,
                 volumeId,
                 name,
                 1,

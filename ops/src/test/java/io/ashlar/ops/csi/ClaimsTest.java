@@ -24,6 +24,7 @@ import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.action.BackupStoreAccess;
+import io.ashlar.ops.action.ClaimName;
 import io.ashlar.ops.csi.message.AccessMode;
 import io.ashlar.ops.csi.message.Capability;
 import io.ashlar.ops.csi.message.ControllerCalls.CreateVolume;
@@ -450,7 +451,7 @@ class ClaimsTest {
     @Test
     void theVolumesOfExistingClaimsAreLabelledOnce() {
         api.volume("other.example", "log", "Bound", "foreign");
-        api.volume(Identity.DRIVER, "log", "Released", "deleted");
+        api.volume(Identity.DRIVER, "log", "Available", "none");
         api.volume(Identity.DRIVER, "data", "Bound", "db");
         monitor.check();
         monitor.check();
@@ -459,6 +460,19 @@ class ClaimsTest {
                         "csi.ashlar.io/namespace=shop csi.ashlar.io/claim=db csi.ashlar.io/storage-class=old"),
                 volume("data").labels());
         assertEquals(1, commands.size());
+    }
+
+    @Test
+    void aRetainedVolumeRecordsItsReleaseUntilItIsBoundAgain() {
+        api.volume(Identity.DRIVER, "data", "Released", "db");
+        monitor.check();
+        assertEquals(
+                Map.of(ClaimName.RELEASED_LABEL, FakeApiServer.PHASE_TIME),
+                volume("data").labels());
+
+        api.volume(Identity.DRIVER, "data", "Bound", "db");
+        monitor.check();
+        assertEquals(new ClaimName("shop", "db").labels("old"), volume("data").labels());
     }
 
     @Test

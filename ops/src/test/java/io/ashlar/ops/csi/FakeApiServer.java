@@ -20,6 +20,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** The part of the Kubernetes API that the controller uses, on loopback. A page has one volume. */
 public final class FakeApiServer implements AutoCloseable {
 
+    /** The time at which each PersistentVolume has entered its phase. */
+    static final String PHASE_TIME = "2026-01-01T00:00:00Z";
+
     private static final ObjectMapper JSON = new ObjectMapper();
 
     final List<JsonNode> events = new CopyOnWriteArrayList<>();
@@ -82,23 +85,26 @@ public final class FakeApiServer implements AutoCloseable {
         return "/api/v1/namespaces/" + namespace + "/persistentvolumeclaims/" + name;
     }
 
-    /** Adds a PersistentVolume for the claim {@code shop/CLAIM}, in the class {@code old}. */
+    /**
+     * Adds a retained PersistentVolume for the claim {@code shop/CLAIM}, in the class {@code old}.
+     */
     void volume(String driver, String handle, String phase, String claim) {
+        Map<String, Object> spec =
+                Map.of(
+                        "storageClassName",
+                        "old",
+                        "persistentVolumeReclaimPolicy",
+                        "Retain",
+                        "csi",
+                        Map.of("driver", driver, "volumeHandle", handle),
+                        "claimRef",
+                        Map.of("namespace", "shop", "name", claim, "uid", "uid-" + claim));
         volumes.add(
                 Map.of(
-                        "status", Map.of("phase", phase),
+                        "status",
+                        Map.of("phase", phase, "lastPhaseTransitionTime", PHASE_TIME),
                         "spec",
-                                Map.of(
-                                        "storageClassName", "old",
-                                        "csi", Map.of("driver", driver, "volumeHandle", handle),
-                                        "claimRef",
-                                                Map.of(
-                                                        "namespace",
-                                                        "shop",
-                                                        "name",
-                                                        claim,
-                                                        "uid",
-                                                        "uid-" + claim))));
+                        spec));
     }
 
     private void serve(HttpExchange exchange) throws IOException {
