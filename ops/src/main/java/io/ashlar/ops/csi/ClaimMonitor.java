@@ -9,6 +9,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.ClaimName;
 import io.ashlar.ops.csi.Kubernetes.Binding;
 import io.ashlar.ops.csi.Kubernetes.Claim;
@@ -24,8 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The controller's periodic task. It labels the volumes of existing claims, reports failing backups
- * as events of their claims, and discards the restores of deleted claims. One thread runs it.
+ * The controller's periodic task. It labels the volumes of existing claims, moves their backup
+ * schedules to a new default store, reports failing backups as events of their claims, and discards
+ * the restores of deleted claims. One thread runs it.
  */
 final class ClaimMonitor {
 
@@ -38,11 +40,12 @@ final class ClaimMonitor {
 
     private record Warning(Claim claim, String message) {}
 
-    private record Labelled(Binding binding, VolumeRow volume) {}
+    private record Labelled(Binding binding, VolumeId volume) {}
 
     private final Cluster cluster;
     private final Kubernetes kubernetes;
     private final AbandonedRestores abandoned;
+    private final Optional<BackupStoreAccess> store;
     private final InstantSource clock;
 
     /** The bindings with which this process has labelled volumes, by volume. */
@@ -55,10 +58,12 @@ final class ClaimMonitor {
             Kubernetes kubernetes,
             Restores restores,
             OperationLocks locks,
+            Optional<BackupStoreAccess> store,
             InstantSource clock) {
         this.cluster = cluster;
         this.kubernetes = kubernetes;
         this.abandoned = new AbandonedRestores(cluster, kubernetes, restores, locks);
+        this.store = store;
         this.clock = clock;
     }
 
@@ -78,7 +83,7 @@ final class ClaimMonitor {
         attempt(() -> {
             Map<String, Binding> bindings = kubernetes.bindings();
             labelled.keySet().retainAll(bindings.keySet());
-            bindings.forEach(this::label);
+            bindings.forEach(this::update);
             reportFailedBackups();
         });
         attempt(() ->
@@ -98,7 +103,7 @@ final class ClaimMonitor {
         }
     }
 
-    private void label(String volume, Binding binding) {
+    private void update(String volume, Binding binding) {
         Labelled known = labelled.get(volume);
         if (known != null && known.binding().equals(binding)) {
             return;
@@ -118,12 +123,15 @@ final class ClaimMonitor {
                                         Set.of(ClaimName.RELEASED_LABEL)));
         try {
             VolumeRow row = cluster.submit(command, Answer.Volume.class).view().volume();
-            labelled.put(volume, new Labelled(binding, row));
+            if (binding.releasedAt().isEmpty()) {
+                store.ifPresent(current -> new VolumeSchedules(cluster).followStore(row, current));
+            }
+            labelled.put(volume, new Labelled(binding, row.id()));
         } catch (StorageException e) {
             if (e.code() != ErrorCode.NOT_FOUND && e.code() != ErrorCode.INVALID) {
                 throw e;
             }
-            LOG.warn("cannot label the volume of claim '{}': {}", claim.name(), e.getMessage());
+            LOG.warn("cannot update the volume of claim '{}': {}", claim.name(), e.getMessage());
         }
     }
 
@@ -133,7 +141,7 @@ final class ClaimMonitor {
         Map<VolumeId, Claim> claims = new HashMap<>();
         labelled.values().stream()
                 .filter(each -> each.binding().releasedAt().isEmpty())
-                .forEach(each -> claims.put(each.volume().id(), each.binding().claim()));
+                .forEach(each -> claims.put(each.volume(), each.binding().claim()));
         Answer.Jobs jobs = cluster.ask(new Query.ListJobs(List.of()), Answer.Jobs.class);
         for (JobRow job : jobs.jobs()) {
             Optional<String> problem = problem(job, jobs);

@@ -21,11 +21,13 @@ import java.util.stream.Stream;
  * The schedules that the parameters of a storage class give to each of its volumes.
  *
  * @param store the store for backups and restores; empty if the controller has none
+ * @param namesStore whether the class names its store, instead of using the controller's
  */
 record ClassSchedules(
         Optional<ScheduleSettings> snapshots,
         Optional<ScheduleSettings> backups,
-        Optional<BackupStoreAccess> store) {
+        Optional<BackupStoreAccess> store,
+        boolean namesStore) {
 
     static final String NO_STORE =
             "the controller has no backup store: set the chart's value backup.store, or --backup-store";
@@ -85,7 +87,8 @@ record ClassSchedules(
                                         times,
                                         task(parameters, store),
                                         value(parameters, DRILL_EVERY, ClassSchedules::period))),
-                store);
+                store,
+                location.isPresent());
     }
 
     private static BackupTask task(
@@ -99,15 +102,19 @@ record ClassSchedules(
         }
         Function<String, Integer> keep =
                 suffix -> count(parameters, BACKUP_KEEP + suffix, Integer.MAX_VALUE);
-        return new BackupTask(
-                store.location(),
-                store.key().map(StoreLocation::absolute).orElse(""),
+        return task(
+                store,
                 new BackupTask.Keep(
                         keep.apply(""),
                         keep.apply("Hourly"),
                         keep.apply("Daily"),
                         keep.apply("Weekly"),
                         keep.apply("Monthly")));
+    }
+
+    static BackupTask task(BackupStoreAccess store, BackupTask.Keep keep) {
+        return new BackupTask(
+                store.location(), store.key().map(StoreLocation::absolute).orElse(""), keep);
     }
 
     private static void requireWith(

@@ -196,7 +196,8 @@ public final class Driver implements AutoCloseable {
                 options.kubernetes().map(api -> new KubernetesApi(api.address(), api.account()));
         kubernetes.ifPresent(api -> {
             ClaimMonitor monitor =
-                    new ClaimMonitor(cluster, api, restores, locks, InstantSource.system());
+                    new ClaimMonitor(
+                            cluster, api, restores, locks, options.store(), InstantSource.system());
             stops.add(Thread.ofVirtual().name("claim-monitor").start(monitor::repeat)::interrupt);
         });
         return new Claims(

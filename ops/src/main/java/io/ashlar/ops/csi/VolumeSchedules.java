@@ -1,5 +1,7 @@
 package io.ashlar.ops.csi;
 
+import io.ashlar.common.config.Period;
+import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.rpc.CallFailure;
@@ -7,19 +9,30 @@ import io.ashlar.common.rpc.Status;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.DrillRow;
+import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.action.BackupStoreAccess;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
-/** Gives a new volume its labels and the schedules of its storage class. */
+/** Manages the labels and schedules that a volume has from its storage class. */
 final class VolumeSchedules {
 
     /** The period of the snapshot schedule that the volume's class has set. */
     private static final String SNAPSHOT_LABEL = "csi.ashlar.io/snapshot-every";
+
+    /**
+     * Marks a volume whose class backs it up to the controller's store. The value is a hash of that
+     * store's location, because more users can read labels than schedules.
+     */
+    private static final String STORE_LABEL = "csi.ashlar.io/default-store";
 
     private final Cluster cluster;
 
@@ -40,6 +53,11 @@ final class VolumeSchedules {
                 .snapshots()
                 .ifPresent(
                         plan -> labels.put(SNAPSHOT_LABEL, plan.recurrence().every().toString()));
+        schedules
+                .backups()
+                .filter(_ -> !schedules.namesStore())
+                .flatMap(ScheduleSettings::backup)
+                .ifPresent(task -> labels.put(STORE_LABEL, hash(task.store())));
         try {
             label(volume, labels, schedules);
             schedules.snapshots().ifPresent(plan -> scheduleSnapshots(volume, plan));
@@ -90,6 +108,44 @@ final class VolumeSchedules {
                 Answer.Jobs.class);
     }
 
+    private static String hash(String location) {
+        return Sha256.hex(location.getBytes(StandardCharsets.UTF_8)).substring(0, 16);
+    }
+
+    /**
+     * Moves the backup schedule of a volume's class to the controller's store, if that has changed.
+     * Restores read only that store. Every step can be repeated.
+     */
+    void followStore(VolumeRow volume, BackupStoreAccess store) {
+        String former = volume.labels().get(STORE_LABEL);
+        String current = hash(store.location());
+        if (former == null || former.equals(current)) {
+            return;
+        }
+        for (JobRow job :
+                cluster.ask(new Query.ListJobs(List.of(volume.id())), Answer.Jobs.class).jobs()) {
+            if (job.volumes().size() == 1 && hash(job.task().store()).equals(former)) {
+                Optional<Period> drillEvery =
+                        cluster
+                                .ask(new Query.ListDrills(List.of(job.id())), Answer.Drills.class)
+                                .drills()
+                                .stream()
+                                .findFirst()
+                                .flatMap(DrillRow::every);
+                scheduleBackups(
+                        volume.name(),
+                        ScheduleSettings.ofBackups(
+                                job.recurrence(),
+                                ClassSchedules.task(store, job.task().keep()),
+                                drillEvery));
+                remove(new Command.RemoveJob(job.id()));
+            }
+        }
+        cluster.submit(
+                new Command.SetLabels(volume.name(), Map.of(STORE_LABEL, current), Set.of()),
+                Answer.Volume.class);
+    }
+
     /**
      * Removes the snapshot schedule of a volume's class, with its snapshots. No Kubernetes object
      * refers to them, so they would keep the deleted volume's data for ever.
@@ -103,14 +159,14 @@ final class VolumeSchedules {
                 cluster.ask(new Query.ListSchedules(), Answer.Schedules.class).schedules()) {
             if (row.volumes().equals(List.of(volume.id()))
                     && row.every().toString().equals(period)) {
-                remove(row);
+                remove(new Command.RemoveSchedule(row.id(), true));
             }
         }
     }
 
-    private void remove(ScheduleRow schedule) {
+    private void remove(Command removal) {
         try {
-            cluster.submit(new Command.RemoveSchedule(schedule.id(), true), Answer.Done.class);
+            cluster.submit(removal, Answer.Done.class);
         } catch (StorageException e) {
             // A selector's schedule has replaced that of the class, and cannot be removed.
             if (e.code() != ErrorCode.CONFLICT) {

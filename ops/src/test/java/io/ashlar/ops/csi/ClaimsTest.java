@@ -86,7 +86,11 @@ class ClaimsTest {
         this.account = account;
         api = new FakeApiServer(account);
         kubernetes = new KubernetesApi(api.address().address(), account);
-        monitor = new ClaimMonitor(cluster, kubernetes, restores, locks, () -> now);
+        monitor = newMonitor();
+    }
+
+    private ClaimMonitor newMonitor() {
+        return new ClaimMonitor(cluster, kubernetes, restores, locks, store, () -> now);
     }
 
     @AfterEach
@@ -187,8 +191,7 @@ class ClaimsTest {
 
     private void assertScheduled(String name) {
         VolumeRow volume = volume(name);
-        List<JobRow> jobs =
-                cluster.ask(new Query.ListJobs(List.of(volume.id())), Answer.Jobs.class).jobs();
+        List<JobRow> jobs = jobs(name);
         assertEquals(
                 List.of(new Recurrence(Period.parse("1d"), 7200)),
                 jobs.stream().map(JobRow::recurrence).toList());
@@ -241,6 +244,47 @@ class ClaimsTest {
         create("1", claim("1", "", "backupEvery=1d backupStore=s3://bucket/gold/"));
         assertEquals("s3://bucket/gold", catalog.job().task().store());
         assertEquals("/keys/backup", catalog.job().task().keyFile());
+    }
+
+    private List<JobRow> jobs(String volume) {
+        return cluster.ask(new Query.ListJobs(List.of(volume(volume).id())), Answer.Jobs.class)
+                .jobs();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 0, 1, 2, 3})
+    void backupsMoveToANewDefaultStoreWhicheverCommandFails(int failingCommand) {
+        store = Optional.of(new BackupStoreAccess("/mistyped", Optional.empty()));
+        create("1", claim("1", "", SCHEDULES));
+        api.volume(Identity.DRIVER, "pvc-1", "Bound", "db");
+        store = Optional.of(new BackupStoreAccess(STORE, Optional.of(Path.of("/key"))));
+        commands.clear();
+        failing = failingCommand;
+
+        ClaimMonitor restarted = newMonitor();
+        restarted.check();
+        restarted.check();
+
+        assertScheduled("pvc-1");
+        JobRow job = jobs("pvc-1").getFirst();
+        assertEquals("/key", job.task().keyFile());
+        assertEquals(
+                Optional.of(Period.parse("1w")),
+                cluster.ask(new Query.ListDrills(List.of(job.id())), Answer.Drills.class)
+                        .drills()
+                        .getFirst()
+                        .every());
+    }
+
+    @Test
+    void aClassThatNamesTheFormerDefaultStoreKeepsIt() {
+        create("1", claim("1", "", SCHEDULES + " backupStore=" + STORE));
+        api.volume(Identity.DRIVER, "pvc-1", "Bound", "db");
+        store = Optional.of(new BackupStoreAccess("/new", Optional.empty()));
+
+        newMonitor().check();
+
+        assertScheduled("pvc-1");
     }
 
     @Test

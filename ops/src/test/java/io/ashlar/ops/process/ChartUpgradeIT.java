@@ -154,6 +154,25 @@ class ChartUpgradeIT {
         assertRefused(reason, UPGRADE, "--set=" + change);
     }
 
+    @ParameterizedTest
+    @CsvSource({"'', backup-key", "--backup-key=/etc/ashlar/backup/backup.key, ''"})
+    void aBackupKeyIsAddedOrRemovedOnlyWithANewStore(String oldArgument, String newKey)
+            throws IOException {
+        api.put(RUNNING);
+        api.put(
+                """
+                apiVersion: apps/v1
+                kind: Deployment
+                metadata: {name: ashlar-controller}
+                spec: {template: {spec: {containers: [{}, {args: ["--backup-store=s3://old", "%s"]}]}}}
+                """
+                        .formatted(oldArgument));
+        String key = "--set=backup.keySecretName=" + newKey;
+
+        assertRefused("a store that is in use", UPGRADE, key, "--set=backup.store=s3://old");
+        render(UPGRADE, key, "--set=backup.store=s3://new");
+    }
+
     @Test
     void whatKubernetesCanChangeInAClassIsAccepted() throws IOException {
         api.put(RUNNING);
