@@ -156,6 +156,19 @@ class AccessTest {
     }
 
     @Test
+    void aTenantCannotPassItsVolumeOffAsAKubernetesClaim() {
+        String labels = "{'csi.ashlar.io/claim':'orders'}";
+        tenant.send("POST /v1/volumes {'name':'a-1','size':512,'labels':" + labels + "}")
+                .expect(403);
+        tenant.send("POST /v1/volumes {'name':'a-1','size':512}").expect(201);
+        tenant.send("POST /v1/volumes/a-1/snapshots/s/clone {'name':'a-2','labels':" + labels + "}")
+                .expect(403);
+        tenant.send("PATCH /v1/volumes/a-1/labels {'set':" + labels + "}").expect(403);
+        api.admin.send("PATCH /v1/volumes/a-1/labels {'set':" + labels + "}").expect(200);
+        tenant.send("PATCH /v1/volumes/a-1/labels {'remove':['csi.ashlar.io/claim']}").expect(403);
+    }
+
+    @Test
     void eachKindOfTokenMayUseExactlyItsRoutes() {
         Map<String, ApiClient> clients =
                 Map.of(

@@ -157,7 +157,7 @@ final class SnapshotRoutes {
                         .map(count -> Arguments.checked(() -> parent.withMirrors(count)))
                         .orElse(parent);
         return Volume.of(
-                new VolumeCreation(call.cluster(), wanted.labels.orElse(Map.of()))
+                new VolumeCreation(call.cluster(), call.labels(wanted.labels))
                         .createClone(
                                 name(call),
                                 name,

@@ -242,7 +242,7 @@ final class VolumeRoutes {
                 Policy.ofNewVolume(wanted.policy)
                         .withKey(settings.newKey(wanted.encrypted.orElse(false)));
         return Volume.of(
-                new VolumeCreation(call.cluster(), wanted.labels.orElse(Map.of()))
+                new VolumeCreation(call.cluster(), call.labels(wanted.labels))
                         .create(
                                 name,
                                 wanted.size,
@@ -279,12 +279,11 @@ final class VolumeRoutes {
     }
 
     private static Volume changeLabels(Call call, LabelChange wanted) {
+        Set<String> removed = Set.copyOf(wanted.remove.orElse(List.of()));
+        call.checkLabels(removed);
         return Volume.of(
                 new VolumeLabels(call.cluster())
-                        .run(
-                                call.volume(),
-                                wanted.set.orElse(Map.of()),
-                                Set.copyOf(wanted.remove.orElse(List.of()))));
+                        .run(call.volume(), call.labels(wanted.set), removed));
     }
 
     private static Volume grow(Call call, NewSize wanted) {

@@ -6,6 +6,7 @@ import io.ashlar.common.id.ObjectNames;
 import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.ops.api.http.Request;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -13,6 +14,8 @@ import java.util.Optional;
 
 /** A request that has passed its route's checks, as the route's handler sees it. */
 public final class Call {
+
+    private static final String CSI_LABELS = "csi.ashlar.io/";
 
     private final Caller caller;
     private final Request request;
@@ -78,6 +81,27 @@ public final class Call {
                             .formatted(token().name(), token().prefix()));
         }
         return name;
+    }
+
+    /**
+     * Checks that the token may set or remove these labels. The CSI driver finds a claim's backups
+     * by its labels, so a token with a prefix could otherwise supply the data of another's restore.
+     */
+    public void checkLabels(Collection<String> keys) {
+        if (!token().prefix().isEmpty()
+                && keys.stream().anyMatch(key -> key.startsWith(CSI_LABELS))) {
+            throw new StorageException(
+                    ErrorCode.DENIED,
+                    "token '%s' has a prefix, so it may not change labels that start with '%s'"
+                            .formatted(token().name(), CSI_LABELS));
+        }
+    }
+
+    /** Returns the labels of a request after checking that the token may set them. */
+    public Map<String, String> labels(Optional<Map<String, String>> given) {
+        Map<String, String> labels = given.orElse(Map.of());
+        checkLabels(labels.keySet());
+        return labels;
     }
 
     /** The checked name of the volume in the path. */
