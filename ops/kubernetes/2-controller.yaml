@@ -140,6 +140,7 @@ spec:
         runAsUser: 10800
         runAsGroup: 10800
         fsGroup: 10800
+        fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
       containers:

@@ -115,12 +115,14 @@ imagePullSecrets:
 {{- end }}
 {{- end }}
 
-{{/* The image's user. fsGroup lets it read Secrets of mode 0440; it does not apply to host paths. */}}
+{{/* The image's user. fsGroup lets it read Secrets of mode 0440; it does not apply to host paths.
+Without fsGroupChangePolicy, the kubelet would visit every file of a backup store at each start. */}}
 {{- define "ashlar.podUser" -}}
 securityContext:
   runAsUser: 10800
   runAsGroup: 10800
   fsGroup: 10800
+  fsGroupChangePolicy: OnRootMismatch
   seccompProfile:
     type: RuntimeDefault
 {{- end }}
