@@ -477,6 +477,39 @@ class HostPathsTest {
     }
 
     @Test
+    void aServerThatHadTheLastPathIsNotRemovedWhileAnotherHasNotReported() {
+        connect(4);
+        stop(4);
+        silent.add(1);
+        start(1);
+
+        refused(ErrorCode.UNAVAILABLE, new Command.RemoveServer(server(4)), "paths on server-1");
+    }
+
+    @Test
+    void theRefusalIsTemporaryWhileAnUnlistedServerMayHaveAPath() {
+        connect(1, 4);
+        silent.add(4);
+        elect();
+        refused(ErrorCode.UNAVAILABLE, enter(1));
+
+        silent.clear();
+        report();
+        accepted(enter(1));
+    }
+
+    @Test
+    void authenticationIsNotRequiredOfAHostThatRetriesItsLastPath() {
+        connect(4);
+        stop(4);
+
+        refused(
+                ErrorCode.IN_USE,
+                new Command.PublishToHost("db", HOST, false, true, true),
+                "has lost its last path");
+    }
+
+    @Test
     void aHostThatDisconnectsWhileAServerIsDownHasLostNothing() {
         connect(1, 2, 3);
         stop(3);

@@ -126,6 +126,12 @@ final class PublicationPlans {
                     "NVMe host %s is connected to %s without authentication, and would lose those paths: first add its secret as security.md describes, or disconnect it"
                             .formatted(host, target.label()));
         }
+        if (states.known().lost().containsKey(key)) {
+            throw new Refusal(
+                    ErrorCode.IN_USE,
+                    "NVMe host %s has lost its last path to %s, and may retry it without a secret: first connect it again, or unpublish the volume"
+                            .formatted(host, target.label()));
+        }
         if (!states.unreported().isEmpty()) {
             throw new Refusal(
                     ErrorCode.UNAVAILABLE,

@@ -56,7 +56,11 @@ public final class LastPathRule {
      * @param action completes "server 'NAME' cannot"
      */
     public void check(String action) {
-        refuse(ErrorCode.CONFLICT, action, taken());
+        // The host may be connected to a server that discovery does not list.
+        refuse(
+                awaitedOthers().isEmpty() ? ErrorCode.CONFLICT : ErrorCode.UNAVAILABLE,
+                action,
+                taken());
         refuse(ErrorCode.UNAVAILABLE, action, pending());
     }
 
@@ -71,6 +75,16 @@ public final class LastPathRule {
                         .filter(host -> host.state() == HostPaths.State.LOST)
                         .toList();
         refuse(ErrorCode.IN_USE, "be removed", describe("had", hosts));
+        if (states.known().lost().containsValue(server.id())) {
+            refuse(ErrorCode.UNAVAILABLE, "be removed", unknownOn(awaitedOthers()));
+        }
+    }
+
+    /** Returns the remaining servers whose first report is due. */
+    private List<ServerId> awaitedOthers() {
+        return states.unreported().stream()
+                .filter(id -> staying.contains(id) && !neverReports(id))
+                .toList();
     }
 
     private void refuse(ErrorCode code, String action, Optional<String> reason) {
@@ -161,7 +175,10 @@ public final class LastPathRule {
     }
 
     private Optional<String> pending() {
-        List<ServerId> awaited = undecidedBy().stream().filter(id -> !neverReports(id)).toList();
+        return unknownOn(undecidedBy().stream().filter(id -> !neverReports(id)).toList());
+    }
+
+    private static Optional<String> unknownOn(List<ServerId> awaited) {
         return awaited.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
