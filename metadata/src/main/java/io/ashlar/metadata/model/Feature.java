@@ -65,8 +65,8 @@ public enum Feature {
     CERTIFICATES(10, 0),
     /** Publications that require their NVMe host to authenticate. */
     REQUIRED_AUTHENTICATION(11, 7),
-    /** Restore drills of backup schedules. */
-    RESTORE_DRILLS(11, 0),
+    /** Restore drills of backup schedules. Servers find their volumes as they find renamed ones. */
+    RESTORE_DRILLS(11, 5),
     /** Selectors, which give schedules to the volumes with certain labels. */
     SELECTORS(11, 0),
     /** Reports of the paths that NVMe hosts have connected. */
