@@ -2,6 +2,7 @@
 
 import pathlib
 import re
+import shlex
 import tempfile
 
 import parts
@@ -33,10 +34,11 @@ def disk_with_package(scratch: pathlib.Path) -> pathlib.Path:
 @scenario(*SHARED_CLUSTER, slow=True)
 def attach_unit(stage: Stage) -> None:
     """a guest with systemd mounts a volume as clients.md says. It keeps writing through a restart
-    of the attach unit; a stop unmounts and detaches the volume, and a start mounts it again"""
+    of the attach unit; a stop unmounts and detaches the volume, and a start mounts it again.
+    A reboot waits for programs that keep a mount busy"""
     stage.cluster.ashlar("volume", "create", "db", "--size", "64MiB")
     servers = ",".join("{}:{}".format(*stage.address(name)) for name in stage.cluster.servers)
-    (commands,) = page_blocks("Mount a volume at boot", {
+    commands, waiting_unit = page_blocks("Mount a volume at boot", {
         "device = /dev/nbd0'": f"device = /dev/nbd0' 'server = {servers}'",
         "echo 'device": r"printf '%s\n' 'device"}, PAGE)
     with (tempfile.TemporaryDirectory() as scratch,
@@ -44,7 +46,12 @@ def attach_unit(stage: Stage) -> None:
         def do(command: str) -> str:
             return machine.host.do(command, START_SECONDS)
 
-        do("mount /dev/vdb /mnt && mkdir /etc/ashlar && ln -s /mnt/usr/lib/ashlar /usr/lib"
+        def check_kernel_log(messages: str) -> None:
+            if re.search(r"I/O error|EXT4-fs error|recovery complete", messages):
+                raise Failed("the guest has logged an error, or an unclean unmount")
+
+        do("echo /dev/vdb /mnt ext4 ro >>/etc/fstab && mount /mnt && mkdir /etc/ashlar"
+           " && ln -s /mnt/usr/lib/ashlar /usr/lib"
            " && cp -a /mnt/usr/bin /usr && cp -a /mnt/usr/lib/systemd /usr/lib")
         machine.follow(commands)
         writer = do("systemctl start writer && await_writes && systemctl show -p MainPID writer")
@@ -59,7 +66,19 @@ def attach_unit(stage: Stage) -> None:
            " && ! systemctl is-active writer && ! test -e /sys/block/nbd0/backend")
         stage.say("a stop ends the writer, unmounts the volume and detaches it")
 
-        do(f"systemctl start {UNIT} && until mountpoint -q /srv/db; do sleep 1; done")
+        lines = [*waiting_unit.splitlines(), "ExecStart=test -e /sys/block/nbd0/backend",
+                 "Type=oneshot", "RemainAfterExit=yes"]
+        do(f"printf '%s\\n' {shlex.join(lines)} >/run/systemd/system/raw.service"
+           " && systemctl start --no-block raw && sleep 3")
+        do(f"systemctl start {UNIT} raw && until mountpoint -q /srv/db; do sleep 1; done")
         stage.say(f"a start mounts it again, and all {do('verify_files')} synced files are right")
-        if re.search(r"I/O error|EXT4-fs error|recovery complete", do("dmesg")):
-            raise Failed("the guest has logged an error, or an unclean unmount")
+
+        # The second mount has no _netdev, so systemd would unmount it only after the unit.
+        do("mkdir /srv/db/part /srv/part && mount --bind /srv/db/part /srv/part"
+           " && start_slow_user /srv/db && start_slow_user /srv/part")
+        check_kernel_log(machine.shut_down())
+        machine.boot()
+        do("until mountpoint -q /srv/db; do sleep 1; done"
+           " && grep saved /srv/db/last-write && grep saved /srv/db/part/last-write")
+        check_kernel_log(do("dmesg"))
+        stage.say("a reboot keeps the last writes of programs that kept its mounts busy")

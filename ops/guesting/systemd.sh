@@ -85,6 +85,13 @@ await_writes() {
   done
 }
 
+# Starts a service that keeps the directory $1 busy without requiring its mount, as a login session
+# does. It exits 20 s after SIGTERM, and leaves the file 'last-write' there without syncing it.
+start_slow_user() {
+  systemd-run --working-directory "$1" --property After=systemd-user-sessions.service \
+    sh -c 'trap "sleep 20; echo saved >last-write; exit" TERM; while :; do sleep 1; done'
+}
+
 # Fails if the kernel has reported an error of a disk or a file system. It also logs the requests
 # that fail on one path (a device such as nvme1c2n1), although it repeats them on another.
 no_disk_errors() {
