@@ -107,7 +107,10 @@ class PackageIT {
                 """);
         String failedStops =
                 "journalctl --sync; journalctl -u ashlar-attach@db | grep -c 'Control process exited' || true";
+        machines.run(1, "mkdir -p /sys/block/nbd4242/holders/dm-0");
+        assertTrue(machines.run(1, "! apt remove -y ashlar 2>&1").contains("/dev/nbd4242"));
         assertEquals("0\n", machines.run(1, failedStops));
+        machines.run(1, "rmdir /sys/block/nbd4242/holders/dm-0");
 
         String refusal = machines.run(1, "! apt remove -y ashlar 2>&1");
         assertTrue(refusal.contains("a volume is attached as /dev/nbd4242"), refusal);
