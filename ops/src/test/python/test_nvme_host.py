@@ -238,6 +238,17 @@ class ServiceTest(unittest.TestCase):
         self.step()
         self.assertEqual(([], [A, B, C]), (self.paths(), self.paths(f"{DB}:p2")))
 
+    def test_a_server_that_cannot_list_a_publication_does_not_end_it(self):
+        self.cluster([A], {WEB: [A]})
+        self.controller("nvme1", f"{DB}:p2", B, state="connecting")
+        self.controller("nvme2", DB, C, state="connecting")
+        self.use_secret(SECRET)
+        self.step()
+        self.assertEqual(([C], [B]), (self.paths(), self.paths(f"{DB}:p2")))
+        self.configure()
+        self.step()
+        self.assertEqual(([], [B]), (self.paths(), self.paths(f"{DB}:p2")))
+
     def test_another_cluster_at_an_old_address_removes_nothing(self):
         self.controller("nvme1", DB, D, state="connecting")
         for volumes in ({}, {WEB.replace("8e94", "ffff"): [A]}):
