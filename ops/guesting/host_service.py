@@ -171,6 +171,7 @@ class Trial:
         self.stage.say("the disk outlasts the removal and installation of the package")
 
     def boot(self) -> None:
+        self.host.do("start_slow_user /srv/db")
         messages = self.machine.shut_down()
         if re.search(ERRORS, messages) or not re.search(r"\(nvme\w+\): unmounting", messages):
             raise Failed("the guest has not unmounted the volume cleanly at its shutdown")
@@ -183,6 +184,7 @@ class Trial:
         self.host.do("wait && ! mountpoint /srv/db")
         self.cluster.restart(*processes)
         self.host.do("until mountpoint -q /srv/db; do sleep 1; done", 2 * LIMIT)
+        self.host.do("grep saved /srv/db/last-write && ! { dmesg | grep 'recovery complete'; }")
         self.host.do("systemctl start writer")
         self.settle()
         self.stage.say("the guest boots before the cluster, allows a login, and mounts its disk")
