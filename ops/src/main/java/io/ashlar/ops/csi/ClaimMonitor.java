@@ -88,7 +88,7 @@ final class ClaimMonitor {
         });
         attempt(() ->
                 abandoned
-                        .candidates(clock.instant())
+                        .candidates()
                         .forEach((volume, claim) ->
                                 attempt(() -> abandoned.discardIfAbandoned(volume, claim))));
     }

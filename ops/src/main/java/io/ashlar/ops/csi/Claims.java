@@ -65,6 +65,7 @@ final class Claims {
         }
         if (kubernetes.isPresent() && claim.isEmpty()) {
             requireExisting(volume, name);
+            return new Prepared(source, () -> {}); // it must not be backed up as that claim
         }
         String storageClass = claim.map(Kubernetes.Claim::storageClass).orElse("");
         Map<String, String> labels = name.map(known -> known.labels(storageClass)).orElse(Map.of());
@@ -72,7 +73,8 @@ final class Claims {
     }
 
     /**
-     * Applying a claim's usual manifest removes the annotation, and must not give an empty volume.
+     * Falls back to a restore that has begun, because {@code kubectl apply} can remove the
+     * annotation.
      */
     private Optional<RestoreSource> sourceOf(String volume, Kubernetes.Claim claim) {
         return RestoreSource.of(claim, allowedRestores)

@@ -164,9 +164,9 @@ final class Restores implements AutoCloseable {
         }
     }
 
-    /** Cancels the restore of a volume, and deletes the volume unless a call has returned it. */
+    /** Cancels the restore of a volume, and deletes the volume if it is partly restored. */
     void discard(String volume) {
-        stop(volume, _ -> true);
+        stop(volume, _ -> false);
         failures.remove(volume);
     }
 

@@ -398,33 +398,20 @@ class ClaimsTest {
         Map<String, String> parameters = claim("1", RestoreSource.ANNOTATION + "=db", SCHEDULES);
         api.deleteClaim("shop", "db");
 
-        assertEquals(
-                Status.NOT_FOUND,
-                assertThrows(CallFailure.class, () -> create("1", parameters)).status());
-        assertFalse(exists("pvc-1"));
+        create("1", parameters);
+
+        assertEquals(List.of(), jobs("pvc-1"));
     }
 
+    /** An operator may have finished the restore, and may use the volume. */
     @Test
-    void aRestoreThatNoProvisionerCollectsIsDeletedOnlyAfterItsClaim() {
-        restoreWithoutReturning();
-        for (int scan = 0; scan < 3; scan++) {
-            monitor.check();
-            now = now.plus(Duration.ofMinutes(31));
-        }
-        assertTrue(exists("pvc-1"));
-
-        api.deleteClaim("shop", "db");
-        monitor.check();
-        assertFalse(exists("pvc-1"));
-    }
-
-    /** Its claim may be in another Kubernetes cluster, whose provisioner is about to collect it. */
-    @Test
-    void aRestoreThatHasJustEndedIsKeptAlthoughItsClaimIsUnknown() {
+    void aCompleteRestoreIsKeptAlthoughItsClaimIsGone() {
         restoreWithoutReturning();
         api.deleteClaim("shop", "db");
         monitor.check();
+        now = now.plus(Duration.ofDays(1));
         monitor.check();
+        restores.discard("pvc-1");
 
         assertTrue(exists("pvc-1"));
     }
