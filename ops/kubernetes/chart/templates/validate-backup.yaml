@@ -26,7 +26,8 @@
   {{- /* 'lookup' finds nothing in 'helm template'. */}}
   {{- range dig "spec" "template" "spec" "containers" list (lookup "apps/v1" "Deployment" .Release.Namespace "ashlar-controller") }}
     {{- $arguments := .args | default list }}
-    {{- if and (has (print "--backup-store=" $backup.store) $arguments) (eq (has "--backup-key=/etc/ashlar/backup/backup.key" $arguments) (not $backup.keySecretName)) }}
+    {{- $same := print "--backup-store=" (trimSuffix "/" $backup.store) }}
+    {{- if and (or (has $same $arguments) (has (print $same "/") $arguments)) (eq (has "--backup-key=/etc/ashlar/backup/backup.key" $arguments) (not $backup.keySecretName)) }}
       {{- fail "backup.keySecretName cannot be set or cleared for a store that is in use, because its backups could not be restored: also set backup.store to a new directory or prefix" }}
     {{- end }}
   {{- end }}

@@ -123,15 +123,26 @@ final class ClaimMonitor {
                                         Set.of(ClaimName.RELEASED_LABEL)));
         try {
             VolumeRow row = cluster.submit(command, Answer.Volume.class).view().volume();
-            if (binding.releasedAt().isEmpty()) {
-                store.ifPresent(current -> new VolumeSchedules(cluster).followStore(row, current));
+            if (binding.releasedAt().isPresent() || followStore(row, claim)) {
+                labelled.put(volume, new Labelled(binding, row.id()));
             }
-            labelled.put(volume, new Labelled(binding, row.id()));
         } catch (StorageException e) {
             if (e.code() != ErrorCode.NOT_FOUND && e.code() != ErrorCode.INVALID) {
                 throw e;
             }
             LOG.warn("cannot update the volume of claim '{}': {}", claim.name(), e.getMessage());
+        }
+    }
+
+    /** Returns false if the volume's schedule could not be moved, and warns its claim. */
+    private boolean followStore(VolumeRow volume, Claim claim) {
+        try {
+            store.ifPresent(current -> new VolumeSchedules(cluster).followStore(volume, current));
+            return true;
+        } catch (StorageException e) {
+            String message = "cannot move the backup schedule to the new store: " + e.getMessage();
+            attempt(() -> report(new Warning(claim, message), clock.instant()));
+            return false;
         }
     }
 

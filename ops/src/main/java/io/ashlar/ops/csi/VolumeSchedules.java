@@ -122,28 +122,37 @@ final class VolumeSchedules {
         if (former == null || former.equals(current)) {
             return;
         }
-        for (JobRow job :
-                cluster.ask(new Query.ListJobs(List.of(volume.id())), Answer.Jobs.class).jobs()) {
+        List<JobRow> jobs =
+                cluster.ask(new Query.ListJobs(List.of(volume.id())), Answer.Jobs.class).jobs();
+        for (JobRow job : jobs) {
             if (job.volumes().size() == 1 && hash(job.task().store()).equals(former)) {
-                Optional<Period> drillEvery =
-                        cluster
-                                .ask(new Query.ListDrills(List.of(job.id())), Answer.Drills.class)
-                                .drills()
-                                .stream()
-                                .findFirst()
-                                .flatMap(DrillRow::every);
-                scheduleBackups(
-                        volume.name(),
-                        ScheduleSettings.ofBackups(
-                                job.recurrence(),
-                                ClassSchedules.task(store, job.task().keep()),
-                                drillEvery));
+                // Replacing a schedule for the new store could prune the backups that it keeps.
+                if (jobs.stream()
+                        .noneMatch(other -> other.task().store().equals(store.location()))) {
+                    copy(job, volume.name(), store);
+                }
                 remove(new Command.RemoveJob(job.id()));
             }
         }
         cluster.submit(
                 new Command.SetLabels(volume.name(), Map.of(STORE_LABEL, current), Set.of()),
                 Answer.Volume.class);
+    }
+
+    private void copy(JobRow job, String volume, BackupStoreAccess store) {
+        Optional<Period> drillEvery =
+                cluster
+                        .ask(new Query.ListDrills(List.of(job.id())), Answer.Drills.class)
+                        .drills()
+                        .stream()
+                        .findFirst()
+                        .flatMap(DrillRow::every);
+        scheduleBackups(
+                volume,
+                ScheduleSettings.ofBackups(
+                        job.recurrence(),
+                        ClassSchedules.task(store, job.task().keep()),
+                        drillEvery));
     }
 
     /**

@@ -277,6 +277,36 @@ class ClaimsTest {
     }
 
     @Test
+    void aScheduleForTheNewDefaultStoreKeepsItsRetention() {
+        create("1", claim("1", "", SCHEDULES));
+        BackupTask own = new BackupTask("/new", "", new BackupTask.Keep(0, 0, 0, 0, 12));
+        catalog.submit(
+                new Command.SetJob(
+                        List.of("pvc-1"), new Recurrence(Period.parse("1d"), 0), own, 0));
+        api.volume(Identity.DRIVER, "pvc-1", "Bound", "db");
+        store = Optional.of(new BackupStoreAccess("/new", Optional.empty()));
+
+        newMonitor().check();
+
+        assertEquals(List.of(own), jobs("pvc-1").stream().map(JobRow::task).toList());
+    }
+
+    @Test
+    void aScheduleThatCannotBeMovedIsReportedOnItsClaim() {
+        create("1", claim("1", "", SCHEDULES));
+        api.volume(Identity.DRIVER, "pvc-1", "Bound", "db");
+        store = Optional.of(new BackupStoreAccess("/new", Optional.empty()));
+        failing = commands.size() + 1;
+
+        newMonitor().check();
+
+        assertEquals(
+                "cannot move the backup schedule to the new store: refused",
+                api.events.getFirst().get("message").asText());
+        assertScheduled("pvc-1");
+    }
+
+    @Test
     void aClassThatNamesTheFormerDefaultStoreKeepsIt() {
         create("1", claim("1", "", SCHEDULES + " backupStore=" + STORE));
         api.volume(Identity.DRIVER, "pvc-1", "Bound", "db");

@@ -169,7 +169,7 @@ class ChartUpgradeIT {
                         .formatted(oldArgument));
         String key = "--set=backup.keySecretName=" + newKey;
 
-        assertRefused("a store that is in use", UPGRADE, key, "--set=backup.store=s3://old");
+        assertRefused("a store that is in use", UPGRADE, key, "--set=backup.store=s3://old/");
         render(UPGRADE, key, "--set=backup.store=s3://new");
     }
 
