@@ -168,7 +168,9 @@ public final class ClaimBackups {
                     "claim '%s' was created again without a restore, so its newest backup may lack the earlier data: name a backup after '@'. The last backups of its volumes are %s"
                             .formatted(claim, names(candidates)));
         }
-        if (candidates.size() > 1 && overlaps(newest, candidates.get(1), own)) {
+        if (candidates.stream()
+                .skip(1)
+                .anyMatch(other -> overlaps(newest, other, own) || hasReplaced(other, newest))) {
             throw new StorageException(
                     ErrorCode.INVALID,
                     "several volumes were backed up as claim '%s' in the same period: name a backup after '@'. The last backups of its volumes are %s"
@@ -217,6 +219,13 @@ public final class ClaimBackups {
         return all.stream()
                 .anyMatch(each ->
                         volumeKey(each).equals(volumeKey(newest)) && usedAt(each) < usedAt(other));
+    }
+
+    /** Whether the cluster created the first volume after the second, and has not released it. */
+    private static boolean hasReplaced(LabelledBackup first, LabelledBackup second) {
+        return first.backup().cluster().equals(second.backup().cluster())
+                && first.backup().volumeId() > second.backup().volumeId()
+                && !first.labels().containsKey(ClaimName.RELEASED_LABEL);
     }
 
     /** Only a readable backup says to which claim a volume belongs. */

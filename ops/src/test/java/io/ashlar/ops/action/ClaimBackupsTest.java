@@ -88,12 +88,20 @@ class ClaimBackupsTest {
 
     @Test
     void neitherOfTwoVolumesThatAreBackedUpAsOneClaimIsChosen() {
-        add(DB, 1, "monday", 1, true);
-        add(DB, 1, "wednesday", 3, true);
-        add(DB, 2, "tuesday", 2, true);
+        add(DB, 1, "tuesday", 2, true);
+        add(DB, 2, "monday", 1, true);
+        add(DB, 2, "wednesday", 3, true);
 
         assertTrue(
-                refusal(() -> backups.newest(DB)).endsWith("are pvc-1@wednesday, pvc-2@tuesday"));
+                refusal(() -> backups.newest(DB)).endsWith("are pvc-2@wednesday, pvc-1@tuesday"));
+    }
+
+    @Test
+    void anEarlierVolumeIsNotChosenBecauseItsOnlyBackupRanLast() {
+        add(DB, 1, "late", 2, true);
+        add(DB, 2, "early", 1, true);
+
+        assertTrue(refusal(() -> backups.newest(DB)).contains("several volumes"));
     }
 
     @Test
