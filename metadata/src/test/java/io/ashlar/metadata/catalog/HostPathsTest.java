@@ -480,6 +480,7 @@ class HostPathsTest {
     void aServerThatHadTheLastPathIsNotRemovedWhileAnotherHasNotReported() {
         connect(4);
         stop(4);
+        accepted(drain(1));
         silent.add(1);
         start(1);
 

@@ -129,7 +129,7 @@ final class PublicationPlans {
         if (states.known().lost().containsKey(key)) {
             throw new Refusal(
                     ErrorCode.IN_USE,
-                    "NVMe host %s has lost its last path to %s, and may retry it without a secret: first connect it again, or unpublish the volume"
+                    "NVMe host %s has lost its last path to %s, and may try to reconnect without a secret: first connect it again, or unpublish the volume"
                             .formatted(host, target.label()));
         }
         if (!states.unreported().isEmpty()) {

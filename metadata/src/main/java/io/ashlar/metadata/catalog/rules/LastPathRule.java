@@ -80,10 +80,10 @@ public final class LastPathRule {
         }
     }
 
-    /** Returns the remaining servers whose first report is due. */
+    /** Returns the other servers whose first report is due. */
     private List<ServerId> awaitedOthers() {
         return states.unreported().stream()
-                .filter(id -> staying.contains(id) && !neverReports(id))
+                .filter(id -> !id.equals(server.id()) && !neverReports(id))
                 .toList();
     }
 
