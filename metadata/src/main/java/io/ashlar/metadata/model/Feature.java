@@ -65,7 +65,7 @@ public enum Feature {
     CERTIFICATES(10, 0),
     /** Publications that require their NVMe host to authenticate. */
     REQUIRED_AUTHENTICATION(11, 7),
-    /** Restore drills of backup schedules. Servers find their volumes as they find renamed ones. */
+    /** Restore drills. Servers look up a drill's volume with the query for renamed volumes. */
     RESTORE_DRILLS(11, 5),
     /** Selectors, which give schedules to the volumes with certain labels. */
     SELECTORS(11, 0),

@@ -20,7 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** The part of the Kubernetes API that the controller uses, on loopback. A page has one volume. */
 public final class FakeApiServer implements AutoCloseable {
 
-    /** The time at which each PersistentVolume has entered its phase. */
+    /** The time at which each PersistentVolume entered its phase. */
     static final String PHASE_TIME = "2026-01-01T00:00:00Z";
 
     private static final ObjectMapper JSON = new ObjectMapper();

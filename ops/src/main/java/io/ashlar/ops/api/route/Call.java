@@ -85,7 +85,8 @@ public final class Call {
 
     /**
      * Checks that the token may set or remove these labels. The CSI driver finds a claim's backups
-     * by its labels, so a token with a prefix could otherwise supply the data of another's restore.
+     * by its labels, so a token with a prefix could otherwise make another user's restore return
+     * its data.
      */
     public void checkLabels(Collection<String> keys) {
         if (!token().prefix().isEmpty()
