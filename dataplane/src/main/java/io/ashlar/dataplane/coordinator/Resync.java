@@ -179,6 +179,9 @@ final class Resync {
      */
     private long startSeq;
 
+    /** The id of {@code StartResync}; 0 until it is sent. */
+    private long startRequest;
+
     /** The id of the flush of the copied data; 0 until it is sent. */
     private long syncRequest;
 
@@ -328,11 +331,12 @@ final class Resync {
         }
         step = Step.COPYING;
         Position start = new Position(state.epoch, writes.lastSeq());
-        long id = state.nextRequest();
-        copying.add(id);
+        startRequest = state.nextRequest();
+        copying.add(startRequest);
         state.send(
                 target,
-                new MirrorRequest.StartResync(id, start, new BlockSet(stale), cutsAtTarget()));
+                new MirrorRequest.StartResync(
+                        startRequest, start, new BlockSet(stale), cutsAtTarget()));
         target.startedAt(start.seq());
         startSeq = start.seq();
         writes.startSending(target);
@@ -564,7 +568,12 @@ final class Resync {
     }
 
     void received(MirrorReply.Copied reply) {
-        if (copying.remove(reply.id())) {
+        if (!copying.remove(reply.id())) {
+            return;
+        }
+        if (reply.id() == startRequest) {
+            advance(); // the throttle would pause for the time since an earlier resync's last copy
+        } else {
             ended();
         }
     }

@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.coordinator;
 
 import static io.ashlar.dataplane.coordinator.CoordinatorFixture.A;
+import static io.ashlar.dataplane.coordinator.CoordinatorFixture.B;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.block.BlockRange;
@@ -11,7 +12,7 @@ import io.ashlar.dataplane.message.MirrorRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A resync uses its copy budget for exactly the blocks that it reads. */
+/** A resync pays for exactly the blocks that it reads, with its copy budget and with pauses. */
 final class ResyncBudgetTest {
 
     private final CoordinatorFixture fixture =
@@ -40,5 +41,23 @@ final class ResyncBudgetTest {
         fixture.pass(500);
 
         assertEquals(List.of(Blocks.PER_PAGE), reads());
+    }
+
+    /** The time since the previous resync's last copy is not the duration of a copy. */
+    @Test
+    void aLaterResyncStartsWithoutAPauseWhileClientsAreActive() {
+        BlockSet page = new BlockSet();
+        page.add(new BlockRange(0, Blocks.PER_PAGE));
+        fixture.startCopying(page);
+        assertEquals(List.of(Blocks.PER_PAGE), reads());
+        fixture.linkBreaks(B);
+        fixture.pass(10_000);
+        fixture.linkReturns(B);
+        fixture.pass(100);
+        fixture.write(1000, 1);
+
+        fixture.startCopying(page);
+
+        assertEquals(List.of(16), reads());
     }
 }

@@ -55,6 +55,12 @@ final class SimulationTest {
         assertClean(416_536_212);
     }
 
+    /** A mirror returns again and again, while the clients are never idle. */
+    @Test
+    void aLaterResyncCopiesWhileClientsAreActive() {
+        assertClean(2_190_426_425L);
+    }
+
     /** The outage begins after the lease was released, and before the successor has it. */
     @Test
     void theOldCoordinatorServesWhileItsSuccessorWaitsForMetadata() {
