@@ -9,6 +9,7 @@ import io.ashlar.common.rpc.Status;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.ScheduleRow;
@@ -126,11 +127,13 @@ final class VolumeSchedules {
                 cluster.ask(new Query.ListJobs(List.of(volume.id())), Answer.Jobs.class).jobs();
         for (JobRow job : jobs) {
             if (job.volumes().size() == 1 && hash(job.task().store()).equals(former)) {
-                // Replacing a schedule for the new store could prune the backups that it keeps.
-                if (jobs.stream()
-                        .noneMatch(other -> other.task().store().equals(store.location()))) {
-                    copy(job, volume.name(), store);
-                }
+                copy(
+                        job,
+                        volume.name(),
+                        store,
+                        jobs.stream()
+                                .filter(other -> other.task().store().equals(store.location()))
+                                .findFirst());
                 remove(new Command.RemoveJob(job.id()));
             }
         }
@@ -139,7 +142,22 @@ final class VolumeSchedules {
                 Answer.Volume.class);
     }
 
-    private void copy(JobRow job, String volume, BackupStoreAccess store) {
+    /**
+     * Merges with a schedule for the new store, so that neither retention prunes what the other
+     * keeps.
+     */
+    private void copy(
+            JobRow job, String volume, BackupStoreAccess store, Optional<JobRow> existing) {
+        if (existing.filter(other -> other.volumes().size() > 1).isPresent()) {
+            return; // that schedule is not this volume's alone
+        }
+        ScheduleSettings moved = settingsOf(job, ClassSchedules.task(store, job.task().keep()));
+        scheduleBackups(
+                volume,
+                existing.map(other -> moved.merge(settingsOf(other, other.task()))).orElse(moved));
+    }
+
+    private ScheduleSettings settingsOf(JobRow job, BackupTask task) {
         Optional<Period> drillEvery =
                 cluster
                         .ask(new Query.ListDrills(List.of(job.id())), Answer.Drills.class)
@@ -147,12 +165,7 @@ final class VolumeSchedules {
                         .stream()
                         .findFirst()
                         .flatMap(DrillRow::every);
-        scheduleBackups(
-                volume,
-                ScheduleSettings.ofBackups(
-                        job.recurrence(),
-                        ClassSchedules.task(store, job.task().keep()),
-                        drillEvery));
+        return ScheduleSettings.ofBackups(job.recurrence(), task, drillEvery);
     }
 
     /**

@@ -277,7 +277,7 @@ class ClaimsTest {
     }
 
     @Test
-    void aScheduleForTheNewDefaultStoreKeepsItsRetention() {
+    void aScheduleForTheNewDefaultStoreIsMergedWithThatOfTheClass() {
         create("1", claim("1", "", SCHEDULES));
         BackupTask own = new BackupTask("/new", "", new BackupTask.Keep(0, 0, 0, 0, 12));
         catalog.submit(
@@ -288,7 +288,9 @@ class ClaimsTest {
 
         newMonitor().check();
 
-        assertEquals(List.of(own), jobs("pvc-1").stream().map(JobRow::task).toList());
+        assertEquals(
+                List.of(new BackupTask("/new", "", new BackupTask.Keep(2, 0, 0, 4, 12))),
+                jobs("pvc-1").stream().map(JobRow::task).toList());
     }
 
     @Test
