@@ -120,7 +120,7 @@ final class ClaimMonitor {
                                 new Command.SetLabels(
                                         volume,
                                         claim.name().labels(claim.storageClass()),
-                                        Set.of(ClaimName.RELEASED_LABEL)));
+                                        Set.of(ClaimName.RELEASED_LABEL, Restores.CLAIM_LABEL)));
         try {
             VolumeRow row = cluster.submit(command, Answer.Volume.class).view().volume();
             if (binding.releasedAt().isPresent() || followStore(row, claim)) {

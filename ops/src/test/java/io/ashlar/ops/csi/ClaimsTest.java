@@ -533,6 +533,8 @@ class ClaimsTest {
                 Map.of(ClaimName.RELEASED_LABEL, FakeApiServer.PHASE_TIME),
                 volume("data").labels());
 
+        catalog.submit(
+                new Command.SetLabels("data", Map.of(Restores.CLAIM_LABEL, "shop/db"), Set.of()));
         api.volume(Identity.DRIVER, "data", "Bound", "db");
         monitor.check();
         assertEquals(new ClaimName("shop", "db").labels("old"), volume("data").labels());
