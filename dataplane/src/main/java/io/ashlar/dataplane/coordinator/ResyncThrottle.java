@@ -9,6 +9,10 @@ package io.ashlar.dataplane.coordinator;
 public final class ResyncThrottle {
 
     private static final long IDLE_NANOS = 50_000_000;
+
+    /** A copy that took longer has waited for a hung disk, and has not kept it busy. */
+    private static final long MAX_PAUSE_NANOS = 1_000_000_000;
+
     private static final int BLOCKS_WHEN_BUSY = 16;
     private static final int BLOCKS_WHEN_IDLE = 256;
     private static final int COPIES_WHEN_IDLE = 4;
@@ -50,6 +54,6 @@ public final class ResyncThrottle {
 
     /** Records that the last copy in flight has ended. */
     public void ended(long now) {
-        delayUntil = now + (now - begunAt);
+        delayUntil = now + Math.min(now - begunAt, MAX_PAUSE_NANOS);
     }
 }

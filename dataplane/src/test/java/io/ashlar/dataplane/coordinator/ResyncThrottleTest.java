@@ -36,6 +36,16 @@ class ResyncThrottleTest {
     }
 
     @Test
+    void aCopyThatHungIsFollowedByAShortPause() {
+        throttle.begins(0);
+        throttle.ended(60_000 * MILLI);
+        throttle.asked(60_999 * MILLI);
+
+        assertFalse(throttle.mayBegin(0, 60_999 * MILLI));
+        assertTrue(throttle.mayBegin(0, 61_000 * MILLI));
+    }
+
+    @Test
     void resumesFullSpeedSoonAfterTheLastRequest() {
         throttle.asked(0);
         throttle.begins(0);
