@@ -82,7 +82,9 @@ def start_control_plane(logs: pathlib.Path) -> None:
            f"--service-account-private-key-file={HOME}/key.pem", f"--root-ca-file={HOME}/ca.crt",
            f"--flex-volume-plugin-dir={HOME}/flex", "--node-monitor-grace-period=10m",
            "--pvclaimbinder-sync-period=1s")  # a claim that precedes its volume would wait 15 s
-    daemon("kube-scheduler", "kube-scheduler", *client)
+    # The scheduler can miss the binding of a pod's claim, and would then wait for 5 minutes.
+    daemon("kube-scheduler", "kube-scheduler", *client,
+           "--pod-max-in-unschedulable-pods-duration=10s")
     # The TTL is that of kubeadm's configuration.
     (HOME / "Corefile").write_text(f""". {{
         bind {DNS}
