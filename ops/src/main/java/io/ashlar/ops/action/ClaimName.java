@@ -9,15 +9,18 @@ import java.util.Optional;
  */
 public record ClaimName(String namespace, String name) {
 
-    private static final String NAMESPACE_LABEL = "csi.ashlar.io/namespace";
-    private static final String NAME_LABEL = "csi.ashlar.io/claim";
-    private static final String CLASS_LABEL = "csi.ashlar.io/storage-class";
+    /** Starts the keys of all labels that the CSI driver sets and trusts. */
+    public static final String LABEL_PREFIX = "csi.ashlar.io/";
+
+    private static final String NAMESPACE_LABEL = LABEL_PREFIX + "namespace";
+    private static final String NAME_LABEL = LABEL_PREFIX + "claim";
+    private static final String CLASS_LABEL = LABEL_PREFIX + "storage-class";
 
     /**
      * The time at which the claim was deleted. A volume that Kubernetes retains keeps its other
      * labels and its backup schedule.
      */
-    public static final String RELEASED_LABEL = "csi.ashlar.io/released-at";
+    public static final String RELEASED_LABEL = LABEL_PREFIX + "released-at";
 
     /** Returns the claim that the labels of a volume or backup name. */
     public static Optional<ClaimName> of(Map<String, String> labels) {

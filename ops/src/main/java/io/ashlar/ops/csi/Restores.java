@@ -49,9 +49,9 @@ import org.slf4j.LoggerFactory;
 final class Restores implements AutoCloseable {
 
     /** Names the claim of a restored volume until a call returns it. No selector matches it yet. */
-    static final String CLAIM_LABEL = "csi.ashlar.io/restoring-for";
+    static final String CLAIM_LABEL = ClaimName.LABEL_PREFIX + "restoring-for";
 
-    private static final String SOURCE_LABEL = "csi.ashlar.io/restored-from";
+    private static final String SOURCE_LABEL = ClaimName.LABEL_PREFIX + "restored-from";
     private static final Logger LOG = LoggerFactory.getLogger(Restores.class);
 
     /** The number of restores that copy data at once. The launcher sizes the heap for them. */

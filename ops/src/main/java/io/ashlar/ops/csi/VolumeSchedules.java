@@ -16,6 +16,7 @@ import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.action.BackupStoreAccess;
+import io.ashlar.ops.action.ClaimName;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -27,13 +28,13 @@ import java.util.Set;
 final class VolumeSchedules {
 
     /** The period of the snapshot schedule that the volume's class has set. */
-    private static final String SNAPSHOT_LABEL = "csi.ashlar.io/snapshot-every";
+    private static final String SNAPSHOT_LABEL = ClaimName.LABEL_PREFIX + "snapshot-every";
 
     /**
      * Marks a volume whose class backs it up to the controller's store. The value is a hash of that
      * store's location, because more users can read labels than schedules.
      */
-    private static final String STORE_LABEL = "csi.ashlar.io/default-store";
+    private static final String STORE_LABEL = ClaimName.LABEL_PREFIX + "default-store";
 
     private final Cluster cluster;
 

@@ -5,6 +5,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ObjectNames;
 import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.ops.action.ClaimName;
 import io.ashlar.ops.api.http.Request;
 import java.util.Collection;
 import java.util.List;
@@ -14,8 +15,6 @@ import java.util.Optional;
 
 /** A request that has passed its route's checks, as the route's handler sees it. */
 public final class Call {
-
-    private static final String CSI_LABELS = "csi.ashlar.io/";
 
     private final Caller caller;
     private final Request request;
@@ -90,11 +89,11 @@ public final class Call {
      */
     public void checkLabels(Collection<String> keys) {
         if (!token().prefix().isEmpty()
-                && keys.stream().anyMatch(key -> key.startsWith(CSI_LABELS))) {
+                && keys.stream().anyMatch(key -> key.startsWith(ClaimName.LABEL_PREFIX))) {
             throw new StorageException(
                     ErrorCode.DENIED,
                     "token '%s' has a prefix, so it may not change labels that start with '%s'"
-                            .formatted(token().name(), CSI_LABELS));
+                            .formatted(token().name(), ClaimName.LABEL_PREFIX));
         }
     }
 
