@@ -8,6 +8,7 @@ import io.ashlar.ops.action.ClaimName;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Discards the unfinished restores of deleted claims. A restarted provisioner has forgotten the
@@ -28,8 +29,15 @@ final class AbandonedRestores {
         this.locks = locks;
     }
 
+    /** {@code attempt} runs the step for one restore, so that its failure stops no other. */
+    void discardAll(Consumer<Runnable> attempt) {
+        candidates()
+                .forEach(
+                        (volume, claim) -> attempt.accept(() -> discardIfAbandoned(volume, claim)));
+    }
+
     /** Returns the claims of the restores that may be abandoned, by volume. */
-    Map<String, ClaimName> candidates() {
+    private Map<String, ClaimName> candidates() {
         Map<String, ClaimName> claims = new HashMap<>(restores.begun());
         Query all = new Query.ListRewrites(Optional.empty(), Optional.empty());
         for (RewriteRow rewrite : cluster.ask(all, Answer.Rewrites.class).rows()) {
@@ -43,7 +51,7 @@ final class AbandonedRestores {
         Restores.claimOf(volume).ifPresent(claim -> claims.put(volume.name(), claim));
     }
 
-    void discardIfAbandoned(String volume, ClaimName claim) {
+    private void discardIfAbandoned(String volume, ClaimName claim) {
         if (kubernetes.claimOf(volume, claim).isEmpty()) {
             locks.run(
                     volume,

@@ -86,11 +86,7 @@ final class ClaimMonitor {
             bindings.forEach(this::update);
             reportFailedBackups();
         });
-        attempt(() ->
-                abandoned
-                        .candidates()
-                        .forEach((volume, claim) ->
-                                attempt(() -> abandoned.discardIfAbandoned(volume, claim))));
+        attempt(() -> abandoned.discardAll(ClaimMonitor::attempt));
     }
 
     private static void attempt(Runnable step) {
