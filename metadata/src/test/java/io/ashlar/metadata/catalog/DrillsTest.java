@@ -45,6 +45,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -298,6 +299,21 @@ class DrillsTest {
         assertEquals(first, accepted(create));
         accepted(creation(row().run().orElseThrow(), GIB));
         assertEquals(2, tables.volumes().rows().size(), "the next volume replaces it");
+    }
+
+    @Test
+    void aServerThatCannotFindTheVolumeIsNamed() {
+        backUp();
+        DrillRun run = start();
+        ServerId old = Cluster.server(2);
+        ServerReport current = Objects.requireNonNull(reports.get(old));
+        catalog.ask(new Query.Heartbeat(old, 1, current.withAbilities(4)));
+
+        String refusal = refused(ErrorCode.WRONG_VERSION, creation(run, GIB));
+        assertTrue(refusal.contains(old.toString()), refusal);
+
+        catalog.ask(new Query.Heartbeat(old, 1, current.withAbilities(5)));
+        accepted(creation(run, GIB));
     }
 
     @Test
