@@ -176,6 +176,7 @@ class PackageIT {
         String started =
                 "systemctl show --value --property InvocationID ashlar-metadata ashlar-server";
         String before = machines.run(2, started);
+        machines.run(2, "touch /run/ashlar-reinstalled"); // as after an aborted reinstallation
         machines.run(2, "dpkg --install ashlar_*.deb");
         awaitRedundancy(machines, 2);
         String after = machines.run(2, started);
