@@ -152,6 +152,14 @@ class CsiRestoreIT {
         String right = Files.readString(key);
         Files.writeString(key, "wrong".repeat(8));
         assertRefused(Status.NOT_FOUND, "another key", larger);
+        Await.until(
+                "the next attempt repeats the failure while it is in progress",
+                LIMIT,
+                () -> String.valueOf(controller.failureOfOneCall(CREATE, larger).getMessage()),
+                message ->
+                        message.matches(
+                                ".* in progress: .*The last attempt failed: .*another key.*"));
+        assertRefused(Status.NOT_FOUND, "another key", larger);
         Files.writeString(key, right);
 
         Path pack = dataPack();

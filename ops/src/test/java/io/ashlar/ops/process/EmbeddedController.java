@@ -133,6 +133,13 @@ final class EmbeddedController implements MetadataClient {
         return commandsLeft == 0;
     }
 
+    /** Makes one call that must fail, also if its error is temporary. */
+    CallFailure failureOfOneCall(String method, Record request) {
+        return assertThrows(
+                CallFailure.class,
+                () -> service.call("csi.v1." + method, Messages.encode(request)));
+    }
+
     Status refused(String method, Record request) {
         return failure(method, request).status();
     }
