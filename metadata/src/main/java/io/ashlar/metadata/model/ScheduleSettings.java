@@ -46,16 +46,17 @@ public record ScheduleSettings(
     }
 
     /**
-     * Combines settings of the same purpose, so that the result runs as often and keeps as much as
-     * each. The time of day is that of the shorter period, or else this one. The key is this one,
-     * unless only the other settings have one.
+     * Combines settings of the same purpose, so that the result runs as often and keeps backups for
+     * as long as each. The time of day is that of the shorter period, or else this one. The key is
+     * this one, unless only the other settings have one.
      */
     public ScheduleSettings merge(ScheduleSettings other) {
         ScheduleSettings first = other.recurrence.millis() < recurrence.millis() ? other : this;
+        Period every = first.recurrence.every();
         return new ScheduleSettings(
                 first.recurrence,
                 Math.max(keep, other.keep),
-                backup.map(task -> merge(task, other.backup.orElseThrow())),
+                backup.map(_ -> merge(taskFor(every), other.taskFor(every))),
                 Stream.concat(drillEvery.stream(), other.drillEvery.stream())
                         .min(Comparator.comparingLong(Period::seconds)));
     }
@@ -64,18 +65,14 @@ public record ScheduleSettings(
         return new BackupTask(
                 a.store(),
                 a.keyFile().isEmpty() ? b.keyFile() : a.keyFile(),
-                merge(a.keep(), b.keep()));
+                RetentionMerge.union(a.keep(), b.keep()));
     }
 
-    private static BackupTask.Keep merge(BackupTask.Keep a, BackupTask.Keep b) {
-        if (a.equals(BackupTask.Keep.ALL) || b.equals(BackupTask.Keep.ALL)) {
-            return BackupTask.Keep.ALL;
-        }
-        return new BackupTask.Keep(
-                Math.max(a.last(), b.last()),
-                Math.max(a.hourly(), b.hourly()),
-                Math.max(a.daily(), b.daily()),
-                Math.max(a.weekly(), b.weekly()),
-                Math.max(a.monthly(), b.monthly()));
+    private BackupTask taskFor(Period every) {
+        BackupTask task = backup.orElseThrow();
+        return new BackupTask(
+                task.store(),
+                task.keyFile(),
+                RetentionMerge.forShorterPeriod(task.keep(), recurrence.every(), every));
     }
 }
