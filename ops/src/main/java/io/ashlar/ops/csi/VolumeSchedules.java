@@ -150,7 +150,10 @@ final class VolumeSchedules {
     private void copy(
             JobRow job, String volume, BackupStoreAccess store, Optional<JobRow> existing) {
         if (existing.filter(other -> other.volumes().size() > 1).isPresent()) {
-            return; // that schedule is not this volume's alone
+            throw new StorageException(
+                    ErrorCode.CONFLICT,
+                    "volume '%s' is already backed up to %s together with other volumes, and can have only one schedule for a store: remove one of the two with 'ashlar backup unschedule'"
+                            .formatted(volume, store.location()));
         }
         ScheduleSettings moved = settingsOf(job, ClassSchedules.task(store, job.task().keep()));
         scheduleBackups(

@@ -294,6 +294,37 @@ class ClaimsTest {
     }
 
     @Test
+    void aScheduleOfSeveralVolumesDoesNotReplaceThatOfTheClass() {
+        create("1", claim("1", "", SCHEDULES));
+        create("2", claim("2", "", ""));
+        BackupTask shared = new BackupTask("/new", "", new BackupTask.Keep(1, 0, 0, 0, 0));
+        catalog.submit(
+                new Command.SetJob(
+                        List.of("pvc-1", "pvc-2"),
+                        new Recurrence(Period.parse("1w"), 0),
+                        shared,
+                        0));
+        api.volume(Identity.DRIVER, "pvc-1", "Bound", "db");
+        store = Optional.of(new BackupStoreAccess("/new", Optional.empty()));
+        ClaimMonitor restarted = newMonitor();
+
+        restarted.check();
+
+        String event = api.events.getFirst().get("message").asText();
+        assertTrue(event.contains("together with other volumes"), event);
+        assertEquals(
+                List.of(STORE, "/new"),
+                jobs("pvc-1").stream().map(job -> job.task().store()).toList());
+
+        catalog.submit(new Command.RemoveJob(jobs("pvc-1").getLast().id()));
+        restarted.check();
+
+        assertEquals(
+                List.of(new BackupTask("/new", "", new BackupTask.Keep(2, 0, 0, 4, 0))),
+                jobs("pvc-1").stream().map(JobRow::task).toList());
+    }
+
+    @Test
     void aScheduleThatCannotBeMovedIsReportedOnItsClaim() {
         create("1", claim("1", "", SCHEDULES));
         api.volume(Identity.DRIVER, "pvc-1", "Bound", "db");
