@@ -18,9 +18,12 @@ import io.ashlar.ops.backup.StoreActivity;
 import io.ashlar.ops.tables.TableExport;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,12 +81,7 @@ final class BackupJob {
     private void useStore() {
         ClusterId cluster = calls.ask(new Query.ShowStatus(true), Answer.Status.class).cluster();
         try (Destination store = context.stores().open(cluster, job)) {
-            List<VolumeId> current = saveAll(store, retryOrder(), job.state().failures() > 0);
-            // Back up the skipped volumes only if the others succeeded. Otherwise every retry would
-            // add another backup of them, and make an older one expire.
-            if (failures.isEmpty()) {
-                saveAll(store, current, false);
-            }
+            saveAgain(store, saveDue(store));
             if (saved > 0) {
                 attempt("the mapping tables were not exported: ", () -> exportTables(store));
             }
@@ -106,20 +104,21 @@ final class BackupJob {
     }
 
     /**
-     * Backs up volumes. If {@code skipCurrent} is set, it skips and returns those that already have
-     * a backup from the schedule's current period.
+     * Backs up the volumes. A retry skips those that already have a backup from the schedule's
+     * current period, and returns them with that backup's time.
      */
-    private List<VolumeId> saveAll(Destination store, List<VolumeId> volumes, boolean skipCurrent) {
-        List<VolumeId> skipped = new ArrayList<>();
+    private Map<VolumeId, Long> saveDue(Destination store) {
+        Map<VolumeId, Long> skipped = new LinkedHashMap<>();
         int consecutive = 0;
-        for (VolumeId volume : volumes) {
+        for (VolumeId volume : retryOrder()) {
             Runnable step =
                     () -> {
-                        if (skipCurrent && isCurrent(store, volume)) {
-                            skipped.add(volume);
-                        } else {
-                            save(store, volume);
-                        }
+                        OptionalLong current =
+                                job.state().failures() > 0
+                                        ? currentBackup(store, volume)
+                                        : OptionalLong.empty();
+                        current.ifPresentOrElse(
+                                at -> skipped.put(volume, at), () -> save(store, volume));
                     };
             if (consecutive < MAX_CONSECUTIVE_FAILURES) {
                 consecutive = attempt("", step) ? 0 : consecutive + 1;
@@ -128,11 +127,27 @@ final class BackupJob {
         return skipped;
     }
 
-    private boolean isCurrent(Destination store, VolumeId volume) {
+    /**
+     * Backs up the skipped volumes until any has failed, starting with the one whose backup is
+     * oldest. Otherwise every retry would add a backup of those that work, and make an older one
+     * expire.
+     */
+    private void saveAgain(Destination store, Map<VolumeId, Long> skipped) {
+        for (var volume :
+                skipped.entrySet().stream().sorted(Map.Entry.comparingByValue()).toList()) {
+            if (failures.isEmpty()) {
+                attempt("", () -> save(store, volume.getKey()));
+            }
+        }
+    }
+
+    /** Returns the time of a volume's newest backup, if that is from the current period. */
+    private OptionalLong currentBackup(Destination store, VolumeId volume) {
         VolumeRow row =
                 calls.ask(new Query.ReadVolume(volume), Answer.Volume.class).view().volume();
         return store.newestMillis(row).stream()
-                .anyMatch(last -> !job.recurrence().due(last, job.state().startedMillis()));
+                .filter(last -> !job.recurrence().due(last, job.state().startedMillis()))
+                .findAny();
     }
 
     private void save(Destination store, VolumeId volume) {

@@ -243,6 +243,25 @@ class RunnerSessionTest {
     }
 
     @Test
+    void retriesAddNoBackupsIfTheFailingVolumeHasOneFromThisPeriod() throws Exception {
+        schedule(THREE, "data", "log");
+        startRun();
+        finishRun();
+        calls.clear();
+        for (int run = 0; run < 3; run++) {
+            catalog.pass(Duration.ofSeconds(1));
+            failAt("save log");
+            startRun();
+            finishRun();
+        }
+        startRun();
+        assertEquals("", finishRun().failure());
+        assertEquals(
+                List.of("save data", "save log", "save log", "save log", "save log", "save data"),
+                calls.stream().filter(call -> call.startsWith("save")).toList());
+    }
+
+    @Test
     void aRetryThatCannotListTheStoreFailsAndPrunesNothing() throws Exception {
         schedule(THREE, "data");
         for (String call : List.of("save data", "list data")) {
