@@ -49,8 +49,10 @@ final class RetentionMerge {
             backups = Math.max(backups, counts[rule]);
         }
         long spacing = Math.max(SPACING_SECONDS.get(coarsest), shorter.seconds());
-        counts[coarsest] =
-                (int) Math.ceil((double) backups * former.seconds() / spacing); // saturates
+        double needed = Math.ceil((double) backups * former.seconds() / spacing);
+        // A rule by time also counts the current hour, day, week or month, which may have just
+        // begun.
+        counts[coarsest] = (int) (coarsest > 0 && backups > 0 ? needed + 1 : needed); // saturates
         return new Keep(counts[0], counts[1], counts[2], counts[3], counts[4]);
     }
 }
