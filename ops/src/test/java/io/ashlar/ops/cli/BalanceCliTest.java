@@ -101,7 +101,7 @@ class BalanceCliTest {
         String[] words = command.split(" ", -1);
         int code =
                 Ashlar.commandLine(
-                                (_, _) -> catalog,
+                                InMemoryGroup.of(catalog),
                                 Map.of(Session.GROUP_VARIABLE, group),
                                 both,
                                 both,

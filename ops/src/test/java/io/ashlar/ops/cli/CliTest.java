@@ -77,10 +77,11 @@ class CliTest {
         StringWriter complained = new StringWriter();
         int code =
                 Ashlar.commandLine(
-                                (group, tls) -> {
-                                    connections.add(group);
-                                    return catalog;
-                                },
+                                (InMemoryGroup)
+                                        (group, tls) -> {
+                                            connections.add(group);
+                                            return catalog;
+                                        },
                                 environment,
                                 new PrintWriter(printed, true),
                                 new PrintWriter(complained, true),

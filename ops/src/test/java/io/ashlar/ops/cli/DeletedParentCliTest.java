@@ -121,7 +121,7 @@ class DeletedParentCliTest {
         String[] words = line.split(" ");
         int code =
                 Ashlar.commandLine(
-                                (_, _) -> catalog,
+                                InMemoryGroup.of(catalog),
                                 Map.of(Session.GROUP_VARIABLE, "127.0.0.1:6001"),
                                 both,
                                 both,

@@ -62,7 +62,7 @@ class DeviceReturnTest {
         String[] words = {"device", "adopt", disk.toString(), "--dir", server.toString()};
         int code =
                 Ashlar.commandLine(
-                                (group, tls) -> catalog,
+                                InMemoryGroup.of(catalog),
                                 Map.of(Session.GROUP_VARIABLE, "127.0.0.1:6001"),
                                 to,
                                 to,

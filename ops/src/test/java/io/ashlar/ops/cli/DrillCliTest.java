@@ -66,7 +66,7 @@ class DrillCliTest implements MetadataClient {
         String[] words = line.split(" ", -1);
         int code =
                 Ashlar.commandLine(
-                                (_, _) -> this,
+                                InMemoryGroup.of(this),
                                 Map.of(Session.GROUP_VARIABLE, "127.0.0.1:1"),
                                 writer,
                                 writer,

@@ -31,7 +31,7 @@ public final class InProcessCommand {
 
     /** Like {@link #run(Duration, List)}, against an in-memory cluster. */
     public static String run(MetadataClient cluster, List<String> words) {
-        Result result = execute((_, _) -> cluster, Duration.ofMinutes(1), words);
+        Result result = execute(InMemoryGroup.of(cluster), Duration.ofMinutes(1), words);
         assertEquals(0, result.code, () -> words + " failed: " + result.output);
         return result.output;
     }

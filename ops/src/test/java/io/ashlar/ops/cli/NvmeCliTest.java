@@ -116,7 +116,7 @@ class NvmeCliTest implements MetadataClient {
         String[] words = line.split(" ");
         int code =
                 Ashlar.commandLine(
-                                (_, _) -> this,
+                                InMemoryGroup.of(this),
                                 Map.of(Session.GROUP_VARIABLE, "127.0.0.1:6001"),
                                 new PrintWriter(printed, true),
                                 new PrintWriter(errors, true),

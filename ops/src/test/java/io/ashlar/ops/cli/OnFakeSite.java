@@ -56,7 +56,7 @@ abstract class OnFakeSite {
     CommandLine commandLine(StringWriter printed, String... words) {
         PrintWriter both = new PrintWriter(printed, true);
         return Ashlar.commandLine(
-                (_, _) -> site,
+                InMemoryGroup.of(site),
                 Map.of(Session.GROUP_VARIABLE, site.address.toString()),
                 both,
                 both,

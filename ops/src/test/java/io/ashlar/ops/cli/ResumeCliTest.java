@@ -49,7 +49,7 @@ class ResumeCliTest extends OnFakeSite {
     private String onTerminal(int code, Supplier<String> reply) {
         StringWriter printed = new StringWriter();
         PrintWriter both = new PrintWriter(printed, true);
-        Session session = new Session((_, _) -> site, both);
+        Session session = new Session(InMemoryGroup.of(site), both);
         session.group(List.of(site.address));
         Confirmation terminal =
                 new Confirmation(

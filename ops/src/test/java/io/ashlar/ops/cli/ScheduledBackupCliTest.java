@@ -74,7 +74,7 @@ class ScheduledBackupCliTest implements MetadataClient {
         String[] words = line.split(" ", -1);
         int code =
                 Ashlar.commandLine(
-                                (_, _) -> this,
+                                InMemoryGroup.of(this),
                                 Map.of(Session.GROUP_VARIABLE, "127.0.0.1:1"),
                                 new PrintWriter(output, true),
                                 new PrintWriter(errors, true),

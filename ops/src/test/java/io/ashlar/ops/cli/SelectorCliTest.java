@@ -57,7 +57,7 @@ class SelectorCliTest implements MetadataClient {
         String[] words = line.split(" ", -1);
         int code =
                 Ashlar.commandLine(
-                                (_, _) -> this,
+                                InMemoryGroup.of(this),
                                 Map.of(Session.GROUP_VARIABLE, "127.0.0.1:1"),
                                 new PrintWriter(output, true),
                                 new PrintWriter(errors, true),

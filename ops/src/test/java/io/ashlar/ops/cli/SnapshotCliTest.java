@@ -157,7 +157,7 @@ class SnapshotCliTest implements MetadataClient {
         StringWriter complained = new StringWriter();
         int code =
                 Ashlar.commandLine(
-                                (_, _) -> this,
+                                InMemoryGroup.of(this),
                                 Map.of(Session.GROUP_VARIABLE, "127.0.0.1:6001"),
                                 new PrintWriter(printed, true),
                                 new PrintWriter(complained, true),

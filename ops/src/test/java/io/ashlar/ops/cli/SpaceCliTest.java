@@ -177,7 +177,7 @@ class SpaceCliTest {
         String[] words = line.split(" ");
         int code =
                 Ashlar.commandLine(
-                                (_, _) -> client,
+                                InMemoryGroup.of(client),
                                 Map.of(Session.GROUP_VARIABLE, "127.0.0.1:6001"),
                                 new PrintWriter(printed, true),
                                 new PrintWriter(errors, true),

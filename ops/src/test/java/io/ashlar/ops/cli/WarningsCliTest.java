@@ -71,7 +71,7 @@ class WarningsCliTest {
         String[] words = line.split(" ");
         int code =
                 Ashlar.commandLine(
-                                (_, _) -> catalog,
+                                InMemoryGroup.of(catalog),
                                 Map.of(Session.GROUP_VARIABLE, "127.0.0.1:6001"),
                                 new PrintWriter(printed, true),
                                 new PrintWriter(printed, true),

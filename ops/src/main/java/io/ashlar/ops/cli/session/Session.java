@@ -33,6 +33,13 @@ public final class Session implements ClusterAccess {
     @FunctionalInterface
     public interface Connector {
         MetadataClient connect(List<HostPort> group, Optional<TlsFiles> tls);
+
+        /** Opens a client that fails a request as soon as probes show that no answer can come. */
+        default MetadataClient connectFailingFast(
+                List<HostPort> group, Optional<TlsFiles> tls, Supplier<PeerSurvey> survey) {
+            PeerSurvey started = survey.get(); // it runs while the client's classes are loaded
+            return new FailFastClient(connect(group, tls), started);
+        }
     }
 
     private final Connector connector;
@@ -141,13 +148,16 @@ public final class Session implements ClusterAccess {
      */
     @Override
     public <R> R withClient(Function<MetadataClient, R> work) {
-        return withClient(survey(), work);
+        return withClient(this::survey, work);
     }
 
     /** Like {@link #withClient(Function)}, but reuses a probe that the caller has started. */
     public <R> R withClient(PeerSurvey survey, Function<MetadataClient, R> work) {
-        try (MetadataClient client =
-                new FailFastClient(connector.connect(group(), tls()), survey)) {
+        return withClient(() -> survey, work);
+    }
+
+    private <R> R withClient(Supplier<PeerSurvey> survey, Function<MetadataClient, R> work) {
+        try (MetadataClient client = connector.connectFailingFast(group(), tls(), survey)) {
             return work.apply(client);
         }
     }
@@ -160,10 +170,7 @@ public final class Session implements ClusterAccess {
      */
     public MetadataClient lazyClient() {
         List<HostPort> peers = group();
-        return new LazyClient(() -> {
-            PeerSurvey survey = survey();
-            return new FailFastClient(connector.connect(peers, tls()), survey);
-        });
+        return new LazyClient(() -> connector.connectFailingFast(peers, tls(), this::survey));
     }
 
     /** Prints a result. */
