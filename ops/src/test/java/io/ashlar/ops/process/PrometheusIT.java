@@ -58,7 +58,8 @@ class PrometheusIT {
     void eachAlertFiresInItsFaultAndNoneOtherwise(@TempDir Path scratch) throws Exception {
         Prometheus.require();
         Writer.require();
-        Program.run(LIMIT, "promtool", "test", "rules", "metrics/alerts.test.yaml");
+        // This takes about 20 s of CPU time.
+        Program.run(Duration.ofMinutes(5), "promtool", "test", "rules", "metrics/alerts.test.yaml");
         try (LocalCluster cluster =
                         LocalCluster.start(
                                 "prometheus",
