@@ -85,7 +85,7 @@ final class Headroom {
     }
 
     private boolean allocate(long bytes) throws IOException {
-        long size = Files.exists(file) ? Files.size(file) : 0;
+        long size = allocatedBytes();
         if (size >= bytes) {
             return true;
         }
@@ -99,6 +99,20 @@ final class Headroom {
             }
         }
         return size >= bytes;
+    }
+
+    /** Empties a sparse file first. A copy of the device has one, because it is never written. */
+    private long allocatedBytes() throws IOException {
+        if (!Files.exists(file)) {
+            return 0;
+        }
+        try (NativeFile opened = NativeFile.openToWrite(file);
+                FileChannel channel = FileChannel.open(file, WRITE)) {
+            if (opened.reserved() < channel.size()) {
+                channel.truncate(0);
+            }
+            return channel.size();
+        }
     }
 
     /** Returns one piece to the file system; false if none is left. */

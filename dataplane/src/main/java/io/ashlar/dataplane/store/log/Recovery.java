@@ -26,6 +26,7 @@ import io.ashlar.dataplane.store.log.state.MapIndex;
 import io.ashlar.dataplane.store.log.state.MirrorState;
 import io.ashlar.dataplane.store.log.state.Segments;
 import io.ashlar.dataplane.store.log.write.Replay;
+import io.ashlar.dataplane.store.log.write.SpaceReservation;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -132,6 +133,7 @@ final class Recovery {
                         files, device(files, superblock, environment.cacheIdentity(), options));
         Found found = recovery.replay();
         recovery.recordOutcome(found);
+        SpaceReservation.fillHoles(recovery.device.log, recovery.device.segments);
         return new Opened(
                 recovery.device,
                 found.end.numberedFrom(found.synced + 1),

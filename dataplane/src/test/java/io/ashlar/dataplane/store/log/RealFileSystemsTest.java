@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that need a real file system on a block device. They require root. */
 class RealFileSystemsTest {
@@ -26,6 +28,14 @@ class RealFileSystemsTest {
               n=0
               while fallocate -l $size "$0/$size-$((n += 1))" 2>/dev/null; do :; done
             done
+            """;
+
+    private static final String REPLACE_BY_COPY =
+            """
+            test -s "$0/headroom"
+            mv "$0" "$0.old"
+            cp -a --sparse=always --reflink=never "$0.old" "$0"
+            rm -r "$0.old"
             """;
 
     @TempDir private Path directory;
@@ -49,13 +59,18 @@ class RealFileSystemsTest {
     }
 
     /** On btrfs, overwriting a segment or a table needs new space. */
-    @Test
-    void aFullBtrfsRefusesWritesAndDoesNotFailTheDevice() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFullBtrfsRefusesWritesAndDoesNotFailTheDevice(boolean copied) throws IOException {
         Path mount = directory.resolve("disk");
         Path device = mount.resolve("device");
         try (var _ = new LoopDisk(directory.resolve("image"), "btrfs", 400 << 20, mount)) {
             Path others = Files.createDirectory(mount.resolve("others"));
-            try (LogStore store = newDevice(device)) {
+            newDevice(device).close();
+            if (copied) {
+                assertTrue(LoopDisk.run("bash", "-ec", REPLACE_BY_COPY, device.toString()));
+            }
+            try (LogStore store = LogStore.open(device, Samples.CLUSTER)) {
                 BlockingClient client = new BlockingClient(store);
                 for (int i = 0; i < 80; i++) { // until segments are reused
                     write(client, BLOCKS);
@@ -84,6 +99,41 @@ class RealFileSystemsTest {
                 client.done(Samples.M1, new StoreRequest.Sync());
                 client.done(Samples.M1, new StoreRequest.Sync());
                 assertTrue(store.roomBytes() > 0);
+            }
+        }
+    }
+
+    /** A copy has no preallocated space, and has holes where a segment was not filled. */
+    @ParameterizedTest
+    @ValueSource(strings = {"ext4", "xfs"})
+    void aCopiedDeviceDoesNotFailWhenItsFileSystemFillsUp(String type) throws IOException {
+        Path original = directory.resolve("original");
+        try (LogStore store = newDevice(original)) {
+            BlockingClient client = new BlockingClient(store);
+            for (int i = 0; i < 6; i++) { // each fills only half a segment
+                write(client, BLOCKS);
+            }
+            client.done(Samples.M1, new StoreRequest.Sync());
+        }
+        Path mount = directory.resolve("disk");
+        Path copy = mount.resolve("device");
+        try (var _ = new LoopDisk(directory.resolve("image"), type, 400 << 20, mount)) {
+            Path others = Files.createDirectory(mount.resolve("others"));
+            assertTrue(
+                    LoopDisk.run(
+                            "cp", "-a", "--sparse=always", original.toString(), copy.toString()));
+            try (LogStore store = LogStore.open(copy, Samples.CLUSTER)) {
+                BlockingClient client = new BlockingClient(store);
+                client.done(Samples.M1, new StoreRequest.Sync());
+                long roomBefore = store.roomBytes();
+                assertTrue(LoopDisk.run("bash", "-c", FILL, others.toString()));
+
+                for (int i = 0; i < 200 && store.roomBytes() > 0; i++) {
+                    write(client, BLOCKS / 4);
+                }
+                client.done(Samples.M1, new StoreRequest.Sync());
+                assertTrue(store.roomBytes() < roomBefore / 2, store.roomBytes() + " bytes");
+                assertEquals(Optional.empty(), store.failure());
             }
         }
     }

@@ -34,6 +34,20 @@ public final class SpaceReservation {
         this.preallocated = Math.clamp(given, segments.usedUpTo(), segments.planned());
     }
 
+    /**
+     * Preallocates a log's segments again if it is a copy, which lacks the unwritten part of each.
+     * It stops if the file system is full. Call it before any other preallocation, which would make
+     * up for the missing bytes.
+     */
+    public static void fillHoles(DeviceFile log, Segments segments) throws IOException {
+        int bytes = segments.segmentBytes();
+        long count = Math.min(Math.ceilDiv(log.size(), bytes), segments.planned());
+        boolean more = log.reserved() / bytes < count;
+        for (int segment = 0; more && segment < count; segment++) {
+            more = log.reserve(segments.start(segment), bytes);
+        }
+    }
+
     /** Like {@link #extend}, but does nothing while the file system is known to be full. */
     public void extendUnlessScarce() throws IOException {
         if (!scarce) {
