@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.store.file;
 
 import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.ashlar.common.error.Reason;
@@ -106,12 +107,17 @@ final class Headroom {
         if (!Files.exists(file)) {
             return 0;
         }
-        try (NativeFile opened = NativeFile.openToWrite(file);
-                FileChannel channel = FileChannel.open(file, WRITE)) {
-            if (opened.reserved() < channel.size()) {
-                channel.truncate(0);
-            }
-            return channel.size();
+        if (isSparse()) {
+            FileChannel.open(file, WRITE, TRUNCATE_EXISTING).close();
+        }
+        return Files.size(file);
+    }
+
+    private boolean isSparse() {
+        try (NativeFile opened = NativeFile.openToWrite(file)) {
+            return opened.reserved() < Files.size(file);
+        } catch (IOException | LinkageError e) {
+            return false; // an intact file must not be given up
         }
     }
 

@@ -26,6 +26,7 @@ import io.ashlar.dataplane.store.log.state.MapIndex;
 import io.ashlar.dataplane.store.log.state.MirrorState;
 import io.ashlar.dataplane.store.log.state.Segments;
 import io.ashlar.dataplane.store.log.write.Replay;
+import io.ashlar.dataplane.store.log.write.SpacePolicy;
 import io.ashlar.dataplane.store.log.write.SpaceReservation;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -133,11 +134,22 @@ final class Recovery {
                         files, device(files, superblock, environment.cacheIdentity(), options));
         Found found = recovery.replay();
         recovery.recordOutcome(found);
-        SpaceReservation.fillHoles(recovery.device.log, recovery.device.segments);
+        recovery.restorePreallocation();
         return new Opened(
                 recovery.device,
                 found.end.numberedFrom(found.synced + 1),
                 recovery.resumeAt(found));
+    }
+
+    /**
+     * Allocates the space that a copied device lacks. The headroom comes first, because on btrfs
+     * every overwrite depends on it.
+     */
+    private void restorePreallocation() throws IOException {
+        if (device.log.keepHeadroom(SpacePolicy.headroomBytes(device.segments))) {
+            device.root.preallocate();
+            SpaceReservation.fillHoles(device.log, device.segments);
+        }
     }
 
     /**

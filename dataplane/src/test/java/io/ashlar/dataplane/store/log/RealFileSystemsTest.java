@@ -38,6 +38,11 @@ class RealFileSystemsTest {
             rm -r "$0.old"
             """;
 
+    private static final String TABLES_ARE_PREALLOCATED =
+            """
+            for file in "$0"/{table,map}-{a,b}; do test "$(du -k "$file" | cut -f 1)" -ge 1024; done
+            """;
+
     @TempDir private Path directory;
     private long seq;
 
@@ -126,6 +131,7 @@ class RealFileSystemsTest {
                 BlockingClient client = new BlockingClient(store);
                 client.done(Samples.M1, new StoreRequest.Sync());
                 long roomBefore = store.roomBytes();
+                assertTrue(LoopDisk.run("bash", "-ec", TABLES_ARE_PREALLOCATED, copy.toString()));
                 assertTrue(LoopDisk.run("bash", "-c", FILL, others.toString()));
 
                 for (int i = 0; i < 200 && store.roomBytes() > 0; i++) {

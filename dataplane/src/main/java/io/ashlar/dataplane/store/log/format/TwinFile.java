@@ -154,6 +154,11 @@ public final class TwinFile implements AutoCloseable {
         }
     }
 
+    /** Preallocates space for growth now, because a copy of the files has none. */
+    public void preallocate() throws IOException {
+        reserveFor(copies[newest].size());
+    }
+
     /** Preallocates space for growth, so that updates still succeed on a full file system. */
     private void reserveFor(long length) throws IOException {
         if (length > reserved / 2) {

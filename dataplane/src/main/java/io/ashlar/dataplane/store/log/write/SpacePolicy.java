@@ -75,8 +75,7 @@ public final class SpacePolicy {
         this.tail = tail;
         this.maps = maps;
         this.reserve = CLEANER_SEGMENTS + Math.max(1, segments.count() / 64);
-        long capacity = (long) segments.count() * segments.segmentBytes();
-        this.margin = Math.min(capacity / MARGIN_DIVISOR, LARGEST_MARGIN);
+        this.margin = margin(segments);
     }
 
     /**
@@ -122,8 +121,16 @@ public final class SpacePolicy {
      * While that reserve is incomplete, the device reports no free space.
      */
     public void keepHeadroom(DeviceFile log) {
-        long bytes = margin + bytesOf(CLEANER_SEGMENTS + 1);
-        hasHeadroom = log.keepHeadroom(Math.min(bytes, LARGEST_HEADROOM));
+        hasHeadroom = log.keepHeadroom(headroomBytes(segments));
+    }
+
+    /** Returns the size of the reserve of {@link #keepHeadroom}. */
+    public static long headroomBytes(Segments segments) {
+        return Math.min(margin(segments) + segments.start(CLEANER_SEGMENTS + 1), LARGEST_HEADROOM);
+    }
+
+    private static long margin(Segments segments) {
+        return Math.min(segments.start(segments.planned()) / MARGIN_DIVISOR, LARGEST_MARGIN);
     }
 
     /**
