@@ -7,12 +7,15 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every pair of commands runs together, with a lock that holds and with one that expires. */
 @Tag("long")
+@Execution(ExecutionMode.CONCURRENT) // only in the release suite, which enables it
 class StoreFaultPairsTest {
     static Stream<Arguments> pairs() {
         return Stream.of(Operation.values())
