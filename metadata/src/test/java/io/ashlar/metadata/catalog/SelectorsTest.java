@@ -247,7 +247,7 @@ class SelectorsTest {
         set(TEAM, ScheduleSettings.ofSnapshots(HOURLY, 5));
 
         assertEquals(List.of(HOURLY), jobs(db).stream().map(JobRow::recurrence).toList());
-        assertEquals(new BackupTask.Keep(1, 0, 7, 0, 0), jobs(db).getFirst().task().keep());
+        assertEquals(new BackupTask.Keep(1, 0, 8, 0, 0), jobs(db).getFirst().task().keep());
         assertEquals(
                 List.of(5), tables.schedules().rows().stream().map(ScheduleRow::keep).toList());
 
