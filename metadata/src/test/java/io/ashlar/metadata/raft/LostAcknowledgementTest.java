@@ -21,6 +21,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.util.CodeInjectionForTesting;
+import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -53,6 +54,9 @@ class LostAcknowledgementTest {
             long last = group.division(first).getRaftLog().getLastCommittedIndex();
             for (String id : ALL) {
                 Division peer = group.division(id);
+                // Two peers elect a leader while the third may not have opened its log yet.
+                TestGroup.await(
+                        () -> peer.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING);
                 TestGroup.await(() -> peer.getRaftLog().getLastCommittedIndex() >= last);
             }
             AtomicLong brokenInTerm = new AtomicLong();

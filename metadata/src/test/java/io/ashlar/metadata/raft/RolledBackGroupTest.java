@@ -47,13 +47,23 @@ class RolledBackGroupTest {
                         .withSessionTerm(Duration.ofHours(1));
         start();
         try (RaftMetadataClient server = server()) {
-            TestGroup.await(() -> server.submit(register(1, 1)) instanceof Answer.Registered);
+            TestGroup.await(() -> registers(server, 1));
         }
         stop();
         TestGroup.copy(config.directory(), root.resolve("image"));
         start();
         try (RaftMetadataClient server = server()) {
             assertInstanceOf(Answer.Registered.class, server.submit(register(2, 1)));
+        }
+    }
+
+    /** A server's client gives up after seconds, and the first request of a JVM can take longer. */
+    private static boolean registers(RaftMetadataClient server, int number) {
+        try {
+            return server.submit(register(number, 1)) instanceof Answer.Registered;
+        } catch (StorageException e) {
+            assertEquals(ErrorCode.UNAVAILABLE, e.code());
+            return false;
         }
     }
 
