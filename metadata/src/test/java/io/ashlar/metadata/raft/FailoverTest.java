@@ -144,7 +144,7 @@ class FailoverTest {
     @Test
     void sessionsEndReturnAndOutliveALeader(@TempDir Path directory) throws Exception {
         try (TestGroup group =
-                        new TestGroup(directory, c -> c.withSessionTerm(Duration.ofSeconds(1)));
+                        new TestGroup(directory, c -> c.withSessionTerm(Duration.ofSeconds(2)));
                 RaftMetadataClient client = group.startAll().client()) {
             registerServers(client);
             try (HeartbeatLoop heart = new HeartbeatLoop(client, 1);
@@ -155,7 +155,7 @@ class FailoverTest {
                 group.stop(group.leader());
                 assertEquals(ServerState.ALIVE, state(client, 1));
                 int beats = heart.beats();
-                TestGroup.await(() -> heart.beats() > beats + 10);
+                TestGroup.await(() -> heart.beats() > beats + 20);
                 assertEquals(ServerState.ALIVE, state(client, 1), "a full term under each leader");
             }
             TestGroup.await(() -> state(client, 1) == ServerState.EXPIRED);
