@@ -10,6 +10,9 @@ import parts
 from cluster import Failed, until
 
 BOOT_SECONDS = 240
+# Linux patches its own code through a temporary breakpoint. A second emulated processor can keep a
+# stale translation of that breakpoint, and the kernel then panics with "Oops: int3".
+PROCESSORS = 1
 KERNEL_OPTIONS = " ".join((
     "console=ttyS0 quiet loglevel=6 panic=-1",
     "mitigations=off init_on_alloc=0",
@@ -21,14 +24,14 @@ class Guest:
     """One guest, until closed. Its kernel's messages are in a file. With `incoming` it does not boot,
     but waits for a live migration on that Unix socket."""
 
-    def __init__(self, directory, *, memory=256, processors=1, extra=(), devices=(),
+    def __init__(self, directory, *, memory=256, extra=(), devices=(),
                  linux=parts.KEPT, modules=(), incoming=None):
         self.kernel_log = directory / "kernel.log"
         self.transcript = open(directory / "guest.log", "w", encoding="utf-8")
         archive = parts.initial_file_system(directory, extra, linux, modules)
         # It dies with the test, however that ends.
         words = ["setpriv", "--pdeathsig", "KILL", "qemu-system-x86_64", "-accel", "tcg", "-cpu", "max",
-                 "-m", memory, "-smp", processors, "-nodefaults", "-no-user-config", "-no-reboot",
+                 "-m", memory, "-smp", PROCESSORS, "-nodefaults", "-no-user-config", "-no-reboot",
                  "-display", "none", "-kernel", parts.kernel(linux), "-initrd", archive,
                  "-append", KERNEL_OPTIONS,
                  "-serial", f"file:{self.kernel_log}", "-serial", "stdio", *devices,
@@ -136,9 +139,11 @@ class Guest:
 
     def last_words(self):
         try:
-            return " | ".join(self.kernel_log.read_text(errors="replace").splitlines()[-4:])
+            lines = self.kernel_log.read_text(errors="replace").splitlines()
         except OSError:
             return "nothing"
+        cause = [line for line in lines[:-4] if re.search("Oops:|BUG:|RIP:", line)]
+        return " | ".join(cause[:2] + lines[-4:])
 
     def power_off(self, limit=60):
         self.say("sync; poweroff -f")

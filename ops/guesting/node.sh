@@ -86,7 +86,7 @@ write_files() {
     dd if=/disk/$file bs=131072 iflag=direct status=none | cmp /tmp/wanted - || return
     sha256sum </tmp/wanted >/tmp/$file.sum
     echo $round >/tmp/rounds.new && mv /tmp/rounds.new /tmp/rounds
-    sleep 0.2 # leaves the emulated processors to the plugin
+    sleep 0.2 # leaves the emulated processor to the plugin
   done
 }
 

@@ -43,7 +43,7 @@ def boot(stage: Stage, modules: Sequence[str] = (), network_options: str = "") -
             stage.directory / "virtiofsd.log", root, virtiofsd, f"--socket-path={root}",
             "-o", "source=/", "-o", "cache=always", "-o", "sandbox=chroot"))
         guest = stack.enter_context(contextlib.closing(Guest(
-            stage.directory, memory=MEMORY_MIB, processors=2,
+            stage.directory, memory=MEMORY_MIB,
             extra=[(parts.HERE / "node.sh", "/node.sh")], modules=modules,
             devices=("-netdev", f"user,id=net{network_options}",
                      "-device", "virtio-net-pci,netdev=net",
