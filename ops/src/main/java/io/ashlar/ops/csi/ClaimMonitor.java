@@ -40,7 +40,7 @@ final class ClaimMonitor {
 
     private record Warning(Claim claim, String message) {}
 
-    private record Labelled(Binding binding, VolumeId volume) {}
+    private record Labelled(Binding binding, VolumeId volume, boolean movePending) {}
 
     private final Cluster cluster;
     private final Kubernetes kubernetes;
@@ -101,7 +101,7 @@ final class ClaimMonitor {
 
     private void update(String volume, Binding binding) {
         Labelled known = labelled.get(volume);
-        if (known != null && known.binding().equals(binding)) {
+        if (known != null && known.binding().equals(binding) && !known.movePending()) {
             return;
         }
         Claim claim = binding.claim();
@@ -119,9 +119,8 @@ final class ClaimMonitor {
                                         Set.of(ClaimName.RELEASED_LABEL, Restores.CLAIM_LABEL)));
         try {
             VolumeRow row = cluster.submit(command, Answer.Volume.class).view().volume();
-            if (binding.releasedAt().isPresent() || followStore(row, claim)) {
-                labelled.put(volume, new Labelled(binding, row.id()));
-            }
+            boolean movePending = binding.releasedAt().isEmpty() && !followStore(row, claim);
+            labelled.put(volume, new Labelled(binding, row.id(), movePending));
         } catch (StorageException e) {
             if (e.code() != ErrorCode.NOT_FOUND && e.code() != ErrorCode.INVALID) {
                 throw e;

@@ -313,6 +313,11 @@ class ClaimsTest {
         String event = api.events.getFirst().get("message").asText();
         assertTrue(event.contains("together with other volumes"), event);
         assertEquals(
+                List.of(
+                        "the backup to /no/such/store is due, but no runner is alive",
+                        "the backup to /new is due, but no runner is alive"),
+                api.events.stream().skip(1).map(later -> later.get("message").asText()).toList());
+        assertEquals(
                 List.of(STORE, "/new"),
                 jobs("pvc-1").stream().map(job -> job.task().store()).toList());
 
