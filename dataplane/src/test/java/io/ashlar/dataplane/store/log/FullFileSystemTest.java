@@ -15,6 +15,7 @@ import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.DeviceFile;
 import io.ashlar.dataplane.store.log.format.LogFile;
 import io.ashlar.dataplane.store.log.format.Superblock;
+import io.ashlar.dataplane.store.log.format.TwinFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Random;
@@ -96,6 +97,18 @@ final class FullFileSystemTest {
 
     private static void assertFull(StoreAnswer answer) {
         assertEquals(ErrorCode.NO_SPACE, assertInstanceOf(StoreAnswer.Failed.class, answer).code());
+    }
+
+    @Test
+    void aCheckpointRootIsPreallocatedOnceThereIsSpace() throws IOException {
+        left = 0;
+        taken = 0;
+        FaultyFiles files = new FaultyFiles(new ForgetfulDisk(), tight);
+        try (TwinFile root = TwinFile.create(files, "root", 1, 1, new byte[8])) {
+            left = 12 << 20;
+            root.replace(new byte[8], 1);
+        }
+        assertEquals(1 << 20, taken);
     }
 
     @Test

@@ -162,9 +162,9 @@ public final class TwinFile implements AutoCloseable {
     /** Preallocates space for growth, so that updates still succeed on a full file system. */
     private void reserveFor(long length) throws IOException {
         if (length > reserved / 2) {
-            reserved = Math.max(MIN_RESERVED, 4 * length);
-            for (DeviceFile copy : copies) {
-                boolean _ = copy.reserve(0, reserved); // best effort
+            long wanted = Math.max(MIN_RESERVED, 4 * length);
+            if (copies[0].reserve(0, wanted) && copies[1].reserve(0, wanted)) {
+                reserved = wanted; // otherwise the next update tries again
             }
         }
     }
