@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.lease;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.crypt.BlockCipher;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -169,6 +170,18 @@ public final class VolumeHost {
         } else if (!acquiring && maintenanceBackoff.over(context.now())) {
             maintenanceOnly = true;
             acquire();
+        }
+    }
+
+    /**
+     * Takes the volume over if the metadata shows a lease of this process that it does not know of.
+     * A request that arrives after its retry was answered causes such a grant (H40). The epoch then
+     * ends like any other, which releases the lease.
+     */
+    @Internal
+    public void leaseFound(long granted) {
+        if (granted > usedEpoch && !acquiring) {
+            care();
         }
     }
 

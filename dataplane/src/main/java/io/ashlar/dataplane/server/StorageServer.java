@@ -116,6 +116,7 @@ public final class StorageServer implements AutoCloseable {
     private static final Duration READ_METRICS = Duration.ofSeconds(1);
     private static final Duration FIND_DEVICES = Duration.ofSeconds(1);
     private static final Duration DROP_UNPLACED = Duration.ofSeconds(5);
+    private static final Duration FIND_UNUSED_LEASES = Duration.ofSeconds(30);
 
     private static final Duration ELECTION_WAIT = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(50);
@@ -274,6 +275,8 @@ public final class StorageServer implements AutoCloseable {
                 Notice::work,
                 tasks.whileNeeded(
                         MAINTENANCE, notices::work, "care", maintenance::takeOverUncoordinated));
+        tasks.withDelay(
+                MAINTENANCE, _ -> FIND_UNUSED_LEASES, "leases", maintenance::takeOverUnusedLeases);
         notices.onChange(
                 Notice::servers,
                 tasks.whileNeeded(

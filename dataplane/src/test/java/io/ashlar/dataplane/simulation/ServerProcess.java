@@ -22,6 +22,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceChecks;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.VolumeRow;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -225,7 +226,25 @@ final class ServerProcess {
         }
         eachListed(new Query.ListReplanned(server.id()), this::followPlan);
         eachListed(new Query.ListNeglected(server.id()), id -> frontEnd.leases().host(id).care());
+        takeOverUnusedLeases();
         after(world.rng().between(Nanos.millis(700), Nanos.millis(1300)), this::lookAfterVolumes);
+    }
+
+    /**
+     * The answer has a fixed delay and is never lost. Random numbers would change the runs of all
+     * stored seeds.
+     */
+    private void takeOverUnusedLeases() {
+        if (!world.metadata().isDown()
+                && !server.cutFromMetadata()
+                && world.metadata().catalog().ask(new Query.ListUnusedLeases(server.id()))
+                        instanceof Answer.Volumes found) {
+            for (VolumeRow row : found.volumes()) {
+                after(
+                        Nanos.millis(500),
+                        () -> frontEnd.leases().host(row.id()).leaseFound(row.lease().epoch()));
+            }
+        }
     }
 
     /**

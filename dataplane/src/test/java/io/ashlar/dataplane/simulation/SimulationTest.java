@@ -109,6 +109,12 @@ final class SimulationTest {
         assertClean(789_757);
     }
 
+    /** A delayed request gives a server the lease of an idle volume, whose mirror loses power. */
+    @Test
+    void anUnusedLeaseDoesNotPreventAResync() {
+        assertClean(741_220_269);
+    }
+
     @Test
     void runsASeedTheSameWayEveryTime() {
         Simulation.Outcome once = Simulation.run(7, BugInjector.NONE);

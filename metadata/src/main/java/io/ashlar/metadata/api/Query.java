@@ -202,6 +202,13 @@ public sealed interface Query {
     record ListReplanned(ServerId server) implements Query {}
 
     /**
+     * Lists the volumes whose leases this server's current process holds, but whose takeovers are
+     * not recorded. Either the takeover is in progress, or the process does not know of the grant.
+     */
+    @Internal
+    record ListUnusedLeases(ServerId server) implements Query {}
+
+    /**
      * Reads cluster events, as {@code ashlar events} shows them.
      *
      * @param from the number of the first event to read; a negative value -n selects the newest n

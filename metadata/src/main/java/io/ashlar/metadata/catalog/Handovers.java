@@ -15,7 +15,6 @@ import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
-import io.ashlar.metadata.model.ServerVolume;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
@@ -165,18 +164,11 @@ public final class Handovers {
      * would otherwise use up the limit in every heartbeat.
      */
     private Stream<Answer.Handover> leaving(TablesView tables, Observed observed, ServerId holder) {
-        List<VolumeId> held = new ArrayList<>();
-        if (candidates(tables, observed, holder).findAny().isPresent()) {
-            tables.held()
-                    .scan(
-                            ServerVolume.first(holder),
-                            ServerVolume.last(holder),
-                            (key, _) -> held.add(key.volume()));
+        if (candidates(tables, observed, holder).findAny().isEmpty()) {
+            return Stream.empty();
         }
-        return held.stream()
-                .filter(id -> !wanted.containsKey(id))
-                .map(id -> tables.volumes().get(id).orElseThrow())
-                .filter(v -> LeaseRule.current(tables, v.lease().holder().orElseThrow()))
+        return LeaseRule.heldBy(tables, holder)
+                .filter(v -> !wanted.containsKey(v.id()))
                 .flatMap(v ->
                         target(tables, observed, v, holder)
                                 .map(to ->

@@ -127,6 +127,8 @@ public final class Reader {
                     Reconnects.plan(tables, group.observed().reports(), wanted);
             case Query.ListReplanned(ServerId server) ->
                     new Answer.Volumes(CoordinatorWork.replanned(tables, server));
+            case Query.ListUnusedLeases(ServerId server) ->
+                    new Answer.Volumes(CoordinatorWork.withUnusedLeases(tables, server));
             case Query.ReadNews q -> news(tables, q);
             case Query.CopyTables _ -> {
                 List<TableRow> rows = new ArrayList<>();

@@ -47,8 +47,37 @@ class CoordinatorWorkTest {
     }
 
     private List<VolumeId> neglected(ServerId server) {
-        Answer answer = catalog.ask(new Query.ListNeglected(server));
-        return ((Answer.Volumes) answer).volumes().stream().map(v -> v.id()).toList();
+        return listed(new Query.ListNeglected(server));
+    }
+
+    private List<VolumeId> unusedLeases(ServerId server) {
+        return listed(new Query.ListUnusedLeases(server));
+    }
+
+    private List<VolumeId> listed(Query query) {
+        return ((Answer.Volumes) catalog.ask(query)).volumes().stream().map(v -> v.id()).toList();
+    }
+
+    @Test
+    void eachLeaseIsUnusedUntilItsTakeoverIsRecorded() {
+        for (long epoch = 1; epoch <= 2; epoch++) {
+            catalog.submit(new Command.AcquireLease(VOLUME, holder(1, 1), false));
+            assertEquals(List.of(VOLUME), unusedLeases(server(1)));
+            assertEquals(List.of(), unusedLeases(server(3)));
+
+            ExtentRow row = catalog.tables().extents().rows().getFirst();
+            Command.Activate activate =
+                    new Command.Activate(row.id(), epoch, row.setVersion(), row.inSync(), 1, false);
+            catalog.submit(new Command.ChangeMembers(List.of(activate)));
+            assertEquals(List.of(), unusedLeases(server(1)));
+            catalog.submit(new Command.ReleaseLease(VOLUME, holder(1, 1), epoch));
+        }
+    }
+
+    @Test
+    void theLeaseOfAnEarlierProcessIsNotListedAsUnused() {
+        catalog.submit(register(1, 2));
+        assertEquals(List.of(), unusedLeases(server(1)));
     }
 
     @Test

@@ -871,7 +871,8 @@ public final class Samples {
                                                 "nqn.host", VOLUME, Optional.of(SNAPSHOT))),
                                 true)),
                 new Ask.Of(new Query.ListHostPaths(VOLUME)),
-                new Ask.Of(new Query.ShowServerPaths(SERVER)));
+                new Ask.Of(new Query.ShowServerPaths(SERVER)),
+                new Ask.Of(new Query.ListUnusedLeases(SERVER)));
     }
 
     static List<Reply> replies() {

@@ -3,6 +3,7 @@ package io.ashlar.dataplane.server.control;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.lease.VolumeHost;
 import io.ashlar.dataplane.shard.Placements;
 import io.ashlar.dataplane.shard.Shard;
 import io.ashlar.dataplane.store.log.LogStore;
@@ -13,10 +14,12 @@ import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeView;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -107,11 +110,15 @@ public final class Maintenance {
     public void takeOverUncoordinated() {
         if (notices.work()
                 && client.ask(new Query.ListNeglected(self)) instanceof Answer.Volumes found) {
+            found.volumes().forEach(volume -> withHost(volume.id(), (host, _) -> host.care()));
+        }
+    }
+
+    /** Takes over volumes whose leases this process holds without knowing it. */
+    public void takeOverUnusedLeases() {
+        if (client.ask(new Query.ListUnusedLeases(self)) instanceof Answer.Volumes found) {
             for (VolumeRow volume : found.volumes()) {
-                if (client.ask(new Query.ReadVolume(volume.id())) instanceof Answer.Volume shown) {
-                    Shard shard = placements.of(volume.id());
-                    shard.execute(() -> shard.volume(shown.view()).care());
-                }
+                withHost(volume.id(), (host, _) -> host.leaseFound(volume.lease().epoch()));
             }
         }
     }
@@ -129,11 +136,14 @@ public final class Maintenance {
                 && client.ask(new Query.ListReplanned(self)) instanceof Answer.Volumes found) {
             found.volumes().forEach(volume -> unsettled.add(volume.id()));
         }
-        for (VolumeId id : unsettled) {
-            if (client.ask(new Query.ReadVolume(id)) instanceof Answer.Volume shown) {
-                Shard shard = placements.of(id);
-                shard.execute(() -> shard.volume(shown.view()).replanned(shown.view()));
-            }
+        unsettled.forEach(id -> withHost(id, VolumeHost::replanned));
+    }
+
+    /** Reads a volume's rows, and runs the action on its event loop if the volume exists. */
+    private void withHost(VolumeId id, BiConsumer<VolumeHost, VolumeView> action) {
+        if (client.ask(new Query.ReadVolume(id)) instanceof Answer.Volume shown) {
+            Shard shard = placements.of(id);
+            shard.execute(() -> action.accept(shard.volume(shown.view()), shown.view()));
         }
     }
 }

@@ -11,6 +11,7 @@ import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.LeaseRule;
 import io.ashlar.metadata.catalog.rules.RecoveryRule;
 import io.ashlar.metadata.model.CoordinatorChoice;
+import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.ServerRow;
@@ -215,6 +216,19 @@ public final class CoordinatorWork {
     private static boolean moves(TablesView tables, VolumeRow volume, ExtentId id) {
         ExtentRow extent = tables.extents().get(id).orElseThrow();
         return !extent.retiring().isEmpty() || extent.mirrors().size() != volume.policy().mirrors();
+    }
+
+    /** Returns the volumes that {@code server} holds without having activated the first extent. */
+    public static List<VolumeRow> withUnusedLeases(TablesView tables, ServerId server) {
+        return LeaseRule.heldBy(tables, server)
+                .filter(volume -> !isActivated(tables, volume))
+                .toList();
+    }
+
+    private static boolean isActivated(TablesView tables, VolumeRow volume) {
+        List<EpochStart> history =
+                tables.extents().get(volume.extents().getFirst()).orElseThrow().history();
+        return !history.isEmpty() && history.getLast().epoch() == volume.lease().epoch();
     }
 
     private static ServerId serverOf(TablesView tables, MirrorId mirror) {

@@ -1,13 +1,19 @@
 package io.ashlar.metadata.catalog.rules;
 
+import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.event.LeaseBasis;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
+import io.ashlar.metadata.model.ServerVolume;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Decides when a lease may be granted to another process. */
 public final class LeaseRule {
@@ -49,6 +55,19 @@ public final class LeaseRule {
                 .get(holder.server())
                 .filter(row -> row.nonce() == holder.nonce())
                 .isPresent();
+    }
+
+    /** Returns the volumes whose leases a server's current process holds. Reads them lazily. */
+    public static Stream<VolumeRow> heldBy(TablesView tables, ServerId server) {
+        List<VolumeId> held = new ArrayList<>();
+        tables.held()
+                .scan(
+                        ServerVolume.first(server),
+                        ServerVolume.last(server),
+                        (key, _) -> held.add(key.volume()));
+        return held.stream()
+                .map(id -> tables.volumes().get(id).orElseThrow())
+                .filter(volume -> current(tables, volume.lease().holder().orElseThrow()));
     }
 
     /** Describes a volume's lease holder and its NBD address, for error messages. */

@@ -10,7 +10,6 @@ import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.MaintenanceWindow;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerVolume;
 import io.ashlar.metadata.model.VolumeExtent;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
@@ -97,14 +96,9 @@ public final class MaintenanceRule {
 
     /** Returns the volumes that the server's running process coordinates. */
     public List<VolumeRow> leases() {
-        List<VolumeRow> held = new ArrayList<>();
-        tables.held()
-                .scan(
-                        ServerVolume.first(server),
-                        ServerVolume.last(server),
-                        (key, _) -> held.add(tables.volumes().get(key.volume()).orElseThrow()));
-        held.removeIf(volume -> LeaseRule.basis(tables, volume.lease()).isPresent());
-        return held;
+        return LeaseRule.heldBy(tables, server)
+                .filter(volume -> LeaseRule.basis(tables, volume.lease()).isEmpty())
+                .toList();
     }
 
     /** Whether another server can take over a volume. */
