@@ -5,9 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.common.config.Period;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.Role;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -296,6 +299,28 @@ class AccessTest {
         assertEquals(1, api.admin.list("/v1/backup-schedules").size());
         assertEquals(3, tenant.list("/v1/volumes?limit=1&prefix=a").size());
         assertTrue(tenant.list("/v1/events", "volume").contains("a-clone"));
+    }
+
+    @Test
+    void onlyAnAdministratorRemovesAScheduleWhoseStoreIsNotOffered() {
+        api.createWithSnapshot("a-1");
+        BackupTask vault = new BackupTask("/vault", "", BackupTask.Keep.ALL);
+        api.cluster.submit(
+                new Command.SetJob(
+                        List.of("a-1"), new Recurrence(Period.parse("1d"), 0), vault, 0));
+        String remove = "DELETE /v1/backup-schedules/";
+        String operators = tenant.list("/v1/backup-schedules", "id").getFirst();
+        JsonNode own =
+                tenant.send(
+                                "POST /v1/backup-schedules {'volumes':['a-1'],'period':'1h','store':'main'}")
+                        .expect(201);
+
+        tenant.send(remove + operators).expectProblem(403, "DENIED", "does not offer");
+        for (int attempt = 0; attempt < 2; attempt++) {
+            tenant.withKey("k").send(remove + own.get("id")).expect(204);
+        }
+        assertEquals(List.of(operators), api.admin.list("/v1/backup-schedules", "id"));
+        api.admin.send(remove + operators).expect(204);
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.Role;
 import io.ashlar.ops.action.Arguments;
 import io.ashlar.ops.action.DrillRequests;
 import io.ashlar.ops.action.ScheduledBackups;
@@ -204,11 +205,7 @@ final class ScheduleRoutes {
                                 "unscheduleBackups",
                                 CHANGE_VOLUMES,
                                 "Removes a backup schedule. Its backups stay.")
-                        .performs(call ->
-                                call.cluster()
-                                        .submit(
-                                                new Command.RemoveJob(call.number("schedule")),
-                                                Answer.Done.class)),
+                        .performs(this::unscheduleBackups),
                 Route.of(
                                 "POST " + BACKUPS + "/{schedule}/run",
                                 "runBackupSchedule",
@@ -336,23 +333,40 @@ final class ScheduleRoutes {
         return start(call, (cluster, row) -> new DrillRequests(cluster).run(List.of(row), true));
     }
 
+    private void unscheduleBackups(Call call) {
+        long id = call.number("schedule");
+        if (call.token().role() != Role.ADMIN) {
+            // The metadata group answers for a schedule that is gone or belongs to another tenant.
+            backupJob(call, id)
+                    .filter(row -> visible(call, row.volumes()).isPresent())
+                    .ifPresent(this::requireOfferedStore);
+        }
+        call.cluster().submit(new Command.RemoveJob(id), Answer.Done.class);
+    }
+
+    private static Optional<JobRow> backupJob(Call call, long id) {
+        return backupJobs(call).jobs().stream().filter(row -> row.id() == id).findFirst();
+    }
+
+    private void requireOfferedStore(JobRow schedule) {
+        if (settings.storeAt(schedule.task().store()).isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.DENIED,
+                    "backup schedule %d uses a store that this API instance does not offer"
+                            .formatted(schedule.id()));
+        }
+    }
+
     /** Starts a job that works on the backup schedule in the path. */
     private Job start(Call call, BiConsumer<MetadataClient, JobRow> work) {
         long id = call.number("schedule");
-        Optional<JobRow> found =
-                backupJobs(call).jobs().stream().filter(row -> row.id() == id).findFirst();
+        Optional<JobRow> found = backupJob(call, id);
         Map<VolumeId, String> names =
                 found.flatMap(row -> visible(call, row.volumes()))
                         .orElseThrow(() ->
                                 new StorageException(
                                         ErrorCode.NOT_FOUND, "there is no backup schedule " + id));
-        if (settings.storeAt(found.orElseThrow().task().store()).isEmpty()) {
-            throw new StorageException(
-                    ErrorCode.DENIED,
-                    "backup schedule "
-                            + id
-                            + " uses a store that this API instance does not offer");
-        }
+        requireOfferedStore(found.orElseThrow());
         return jobs.start(
                 call,
                 Collections.min(names.values()),
