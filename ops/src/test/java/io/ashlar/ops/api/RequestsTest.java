@@ -193,6 +193,7 @@ class RequestsTest {
         HttpResponse<Stream<String>> response =
                 tenant.with("Last-Event-ID", Long.toString(last)).stream("/v1/events/stream");
         try (Stream<String> lines = response.body()) {
+            assertEquals(List.of("no"), response.headers().allValues("X-Accel-Buffering"));
             Iterator<String> data =
                     lines.filter(line ->
                                     line.startsWith("data: ") && line.contains("volume-created"))

@@ -67,6 +67,7 @@ final class ChannelResponder implements Responder {
     public void startStream(String mediaType) {
         HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
         setDefaults(head.headers().set("Content-Type", mediaType));
+        head.headers().set("X-Accel-Buffering", "no"); // or nginx waits for a full buffer
         HttpUtil.setKeepAlive(head, false); // closing the connection ends the body
         streaming = true;
         deliver(head, () -> {});
