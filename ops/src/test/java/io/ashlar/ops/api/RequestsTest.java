@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.Chronicle;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import java.net.http.HttpResponse;
@@ -203,6 +205,56 @@ class RequestsTest {
             assertTrue(data.next().contains("a-new was created"));
             api.cluster.submit(new Command.RevokeToken("tenant"));
             assertFalse(data.hasNext());
+        }
+    }
+
+    /** Returns the first values of a field of the event stream. */
+    private List<String> streamed(String query, String field, int count) {
+        try (Stream<String> lines = api.admin.stream("/v1/events/stream" + query).body()) {
+            return lines.filter(line -> line.startsWith(field + ": "))
+                    .map(line -> line.split(" ", 2)[1])
+                    .limit(count)
+                    .toList();
+        }
+    }
+
+    @Test
+    @Timeout(120)
+    void aStreamThatEndsBeforeItsFirstEventCanBeResumed() {
+        String id = streamed("", "id", 1).getFirst();
+        api.createWithSnapshot("missed");
+
+        String event = streamed("?after=" + id, "data", 1).getFirst();
+        assertTrue(event.contains("missed was created"), event);
+    }
+
+    @Test
+    @Timeout(120)
+    void aStreamReportsThatItCannotResume() {
+        api.createWithSnapshot("db");
+        for (int i = 0; i < Chronicle.MOST_ROWS; i++) {
+            api.cluster.submit(new Command.DrainServer(new ServerId("server-1"), i % 2 == 0));
+        }
+        long oldest = api.cluster.events().getFirst().number();
+        String first = streamed("?after=0", "data", 1).getFirst();
+        assertTrue(oldest > 2 && first.contains("\"number\":" + oldest + ","), first);
+        assertEquals(List.of(first), streamed("?after=" + (oldest - 1), "data", 1));
+
+        List<String> events = streamed("?after=" + (oldest - 2), "data", 2);
+        assertTrue(events.getFirst().contains("events-lost"), events::toString);
+        assertEquals(first, events.getLast());
+    }
+
+    @Test
+    @Timeout(120)
+    void anIdBeyondTheLogHidesNoNewEventAndRepeatsNoOldOne() {
+        api.createWithSnapshot("db");
+        try (Stream<String> lines =
+                api.admin.stream("/v1/events/stream?volume=db&after=999").body()) {
+            Iterator<String> data = lines.filter(line -> line.startsWith("data: ")).iterator();
+            assertTrue(data.next().contains("\"events-lost\",\"volume\":\"db\""));
+            api.admin.send("POST /v1/volumes/db/snapshots {'name':'later'}").expect(201);
+            assertTrue(data.next().contains("later"));
         }
     }
 

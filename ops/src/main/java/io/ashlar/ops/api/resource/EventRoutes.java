@@ -7,29 +7,21 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.ops.api.http.Responder;
-import io.ashlar.ops.api.route.Bodies;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Page;
 import io.ashlar.ops.api.route.Paging;
 import io.ashlar.ops.api.route.Parameter;
 import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.report.EventsReport.Event;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** The routes that read the cluster's event log, in pages or as a stream. */
 final class EventRoutes {
 
     private static final int READ_AT_ONCE = 1000;
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
-
-    /** An idle stream sends a comment after this many polls, to keep proxies from closing it. */
-    private static final int POLLS_PER_COMMENT = 10;
 
     private static final Parameter VOLUME =
             Parameter.text("volume", "Shows only events about this volume.");
@@ -99,34 +91,8 @@ final class EventRoutes {
             throw new StorageException(
                     ErrorCode.INVALID, "'after' and Last-Event-ID must be an event's number");
         }
-        long first =
-                after.map(number -> Long.parseLong(number) + 1)
-                        .orElseGet(() -> read(call, -1, 1).next());
-        return out -> follow(call, selection, first, out);
-    }
-
-    /** Sends events until the client leaves or its token ends. */
-    private static void follow(
-            Call call, Function<Answer.News, List<Event>> selection, long first, Responder out) {
-        long next = first;
-        for (int polls = 0; call.isTokenValid(); polls++) {
-            Answer.News news = read(call, next, READ_AT_ONCE);
-            String text =
-                    selection.apply(news).stream()
-                            .map(event ->
-                                    "id: "
-                                            + event.number()
-                                            + "\ndata: "
-                                            + Bodies.write(event)
-                                            + "\n\n")
-                            .collect(Collectors.joining());
-            if (!out.write(text.isEmpty() && polls % POLLS_PER_COMMENT == 0 ? ":\n\n" : text)) {
-                return;
-            }
-            next = news.next();
-            if (news.rows().size() < READ_AT_ONCE) {
-                LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-            }
-        }
+        return new EventStream(
+                        call, selection, call.text(VOLUME).orElse(""), after.map(Long::parseLong))
+                ::follow;
     }
 }
