@@ -101,6 +101,16 @@ class RequestsTest {
     }
 
     @Test
+    void aRequestWhoseConditionFailsChangesNothing() {
+        api.createWithSnapshot("db");
+        String delete = "DELETE /v1/volumes/db?snapshots=true";
+
+        api.admin.with("If-Match", "\"7\"").send(delete).expectProblem(412, "CONFLICT", "If-Match");
+        assertEquals(List.of("db"), api.cluster.volumes());
+        api.admin.with("If-Match", "*").send(delete).expect(204);
+    }
+
+    @Test
     void noDamageToABodyIsAnInternalError() {
         byte[] valid =
                 "{\"name\":\"a\",\"size\":4096,\"policy\":{\"burstSeconds\":9},\"labels\":{\"k\":\"v\"}}"

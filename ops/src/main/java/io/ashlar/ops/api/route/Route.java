@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.RequestKey;
+import io.ashlar.ops.api.http.HttpRefusal;
 import io.ashlar.ops.api.http.Request;
 import io.ashlar.ops.api.http.Responder;
 import io.ashlar.ops.api.http.Response;
@@ -170,6 +171,12 @@ public final class Route {
         request.query().forEach((name, values) -> parameter(name).check(values));
         if (declared.body.isEmpty() && request.body().hasRemaining()) {
             throw new StorageException(ErrorCode.INVALID, "this request takes no body");
+        }
+        if (request.header("If-Match").filter(tags -> !tags.equals("*")).isPresent()) {
+            throw new HttpRefusal(
+                    412,
+                    ErrorCode.CONFLICT,
+                    "If-Match cannot match, because this resource has no ETag");
         }
         handler.handle(
                 request,
