@@ -111,6 +111,16 @@ class RequestsTest {
     }
 
     @Test
+    void aMistypedRouteDiffersFromAMissingVolume() {
+        assertEquals(
+                "urn:ashlar:error:NOT_FOUND",
+                api.admin.send("GET /v1/volumes/db").expect(404).get("type").asText());
+        assertEquals(
+                "urn:ashlar:error:NOT_FOUND:route",
+                api.admin.send("GET /v1/volumes/db/").expect(404).get("type").asText());
+    }
+
+    @Test
     void noDamageToABodyIsAnInternalError() {
         byte[] valid =
                 "{\"name\":\"a\",\"size\":4096,\"policy\":{\"burstSeconds\":9},\"labels\":{\"k\":\"v\"}}"

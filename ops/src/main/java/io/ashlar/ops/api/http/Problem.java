@@ -10,7 +10,9 @@ import java.util.Map;
 
 /** The body of every error response: a problem document of RFC 9457. */
 public record Problem(
-        @JsonPropertyDescription("`urn:ashlar:error:` followed by the code.") String type,
+        @JsonPropertyDescription(
+                        "`urn:ashlar:error:` followed by the code. For an unknown route, `:route` follows.")
+                String type,
         @JsonPropertyDescription("The name of the HTTP status.") String title,
         int status,
         @JsonPropertyDescription("The cause and the remedy, for people. The wording may change.")
@@ -34,6 +36,18 @@ public record Problem(
                 detail,
                 code.name(),
                 code.number());
+    }
+
+    /** Describes a path that no route has. A caller must not take it for a deleted resource. */
+    public static Problem unknownRoute() {
+        Problem plain = of(ErrorCode.NOT_FOUND, "there is no such route; /openapi.json lists them");
+        return new Problem(
+                plain.type + ":route",
+                plain.title,
+                plain.status,
+                plain.detail,
+                plain.code,
+                plain.number);
     }
 
     private static int status(ErrorCode code) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.api.http.HttpRefusal;
+import io.ashlar.ops.api.http.Problem;
 import io.ashlar.ops.api.http.Request;
 import io.ashlar.ops.api.http.Responder;
 import java.net.URLDecoder;
@@ -57,8 +58,8 @@ public final class Router {
             }
         }
         if (allowed.isEmpty()) {
-            throw new StorageException(
-                    ErrorCode.NOT_FOUND, "there is no such route; /openapi.json lists them");
+            responder.send(Problem.unknownRoute().response());
+            return;
         }
         String methods = String.join(", ", allowed);
         throw new HttpRefusal(
