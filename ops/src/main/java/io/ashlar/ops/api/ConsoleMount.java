@@ -25,7 +25,7 @@ final class ConsoleMount {
 
     /** Whether a request is for one of the console's files or for its data. */
     static boolean covers(Request request) {
-        return request.method().equals("GET") && request.path().startsWith(ROOT + "/");
+        return request.isServedBy("GET") && request.path().startsWith(ROOT + "/");
     }
 
     /** Returns the response to a request that needs no token, if it is one for the console. */

@@ -96,7 +96,7 @@ final class Dispatcher {
     }
 
     private Optional<Response> withoutToken(Request request) {
-        if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
+        if (!request.isServedBy("GET")) {
             return Optional.empty();
         }
         return Optional.ofNullable(publicJson.get(request.path()))

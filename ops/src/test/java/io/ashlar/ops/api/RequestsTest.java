@@ -11,6 +11,10 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.Chronicle;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
@@ -118,6 +122,36 @@ class RequestsTest {
         assertEquals(
                 "urn:ashlar:error:NOT_FOUND:route",
                 api.admin.send("GET /v1/volumes/db/").expect(404).get("type").asText());
+    }
+
+    @Test
+    void headIsAnsweredLikeGet() {
+        api.createWithSnapshot("db");
+        for (String path : List.of("/v1/volumes/db", "/v1/volumes/none", "/console/")) {
+            ApiClient.Reply head = api.admin.send("HEAD " + path);
+            ApiClient.Reply get = api.admin.send("GET " + path);
+            assertEquals(get.status(), head.status(), path);
+            assertEquals(
+                    get.headers().allValues("Content-Length"),
+                    head.headers().allValues("Content-Length"));
+        }
+        assertEquals(405, api.admin.send("HEAD /v1/volumes/db/flatten").status());
+        assertEquals(401, api.anonymous().send("HEAD /console/state.json").status());
+    }
+
+    @Test
+    void headOfAStreamEndsAfterItsHeaders() throws IOException {
+        int port = URI.create(api.admin.url()).getPort();
+        String request =
+                "HEAD /v1/events/stream HTTP/1.1\r\nAuthorization: %s\r\n\r\n"
+                        .formatted(api.admin.headers().get("Authorization"));
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.setSoTimeout(120_000);
+            socket.getOutputStream().write(request.getBytes(UTF_8));
+            String response = new String(socket.getInputStream().readAllBytes(), UTF_8);
+            assertTrue(
+                    response.startsWith("HTTP/1.1 200") && response.endsWith("\r\n\r\n"), response);
+        }
     }
 
     @Test

@@ -26,6 +26,16 @@ public record Request(
         return Optional.ofNullable(headers.get(name.toLowerCase(Locale.ROOT)));
     }
 
+    /** Whether a handler of this method answers the request. One of GET also answers HEAD. */
+    public boolean isServedBy(String handled) {
+        return method.equals(handled) || (isHead() && handled.equals("GET"));
+    }
+
+    /** Whether only the headers are wanted. The HTTP encoder then drops the response's body. */
+    public boolean isHead() {
+        return method.equals("HEAD");
+    }
+
     /** Omits the headers, which contain the token. */
     @Override
     public String toString() {

@@ -133,10 +133,12 @@ public final class Route {
             return new Route(
                     this,
                     200,
-                    (_, calls, out) -> {
+                    (request, calls, out) -> {
                         Consumer<Responder> events = open.apply(calls.apply(""));
                         out.startStream(STREAM_TYPE);
-                        events.accept(out);
+                        if (!request.isHead()) {
+                            events.accept(out);
+                        }
                     });
         }
     }

@@ -50,7 +50,7 @@ public final class Router {
             Optional<Map<String, String>> parameters = match(entry.template, path);
             if (parameters.isPresent()) {
                 String method = entry.route.declared().method;
-                if (method.equals(request.method())) {
+                if (request.isServedBy(method)) {
                     entry.route.serve(request, parameters.get(), caller, responder);
                     return;
                 }
@@ -60,6 +60,9 @@ public final class Router {
         if (allowed.isEmpty()) {
             responder.send(Problem.unknownRoute().response());
             return;
+        }
+        if (allowed.contains("GET")) {
+            allowed.add("HEAD");
         }
         String methods = String.join(", ", allowed);
         throw new HttpRefusal(
