@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.DateFormatter;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
@@ -15,6 +16,8 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
 
 /** Writes one response to a channel, from the thread that handles the request. */
 final class ChannelResponder implements Responder {
@@ -56,6 +59,7 @@ final class ChannelResponder implements Responder {
 
     private static void setDefaults(HttpHeaders headers) {
         headers.set("Cache-Control", "no-store").set("X-Content-Type-Options", "nosniff");
+        headers.set("Date", DateFormatter.format(Date.from(Instant.now())));
     }
 
     @Override

@@ -17,9 +17,13 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /** Collects the parts of one request, and throws an {@link HttpRefusal} if it breaks a limit. */
 final class RequestReader {
+
+    /** The scheme and host of a target in absolute form (RFC 9112, section 3.2.2). */
+    private static final Pattern ORIGIN = Pattern.compile("(?i)^https?://[^/?#]+/?");
 
     private final HttpRequest head;
     private final HttpLimits limits;
@@ -75,8 +79,9 @@ final class RequestReader {
                     header.getValue(),
                     (first, second) -> first + ", " + second);
         }
+        String uri = ORIGIN.matcher(head.uri()).replaceFirst("/");
         QueryStringDecoder target =
-                new QueryStringDecoder(head.uri(), UTF_8, true, limits.headerBytes(), true);
+                new QueryStringDecoder(uri, UTF_8, true, limits.headerBytes(), true);
         try {
             return new Request(
                     head.method().name(),

@@ -143,6 +143,21 @@ class HttpListenerTest {
     }
 
     @Test
+    void acceptsATargetInAbsoluteForm() throws IOException {
+        listen(LONG, LONG, LONG);
+        assertReceives(send(LAST.replace("/last", "HTTP://[::1]:80/a/b?c=d")), "\r\n/a/b 0");
+        assertReceives(send(LAST.replace("/last", "https://host?c=/d")), "\r\n/ 0");
+    }
+
+    @Test
+    void aResponseHasADate() throws IOException {
+        listen(LONG, LONG, LONG);
+        String head = assertReceives(send(LAST), "\r\n\r\n");
+        String date = "Date: \\w{3}, \\d\\d \\w{3} \\d{4} [\\d:]{8} GMT";
+        assertTrue(head.lines().anyMatch(line -> line.matches(date)), head);
+    }
+
+    @Test
     void answersOnlyTheFirstOfPipelinedRequests() throws IOException {
         listen(LONG, LONG, LONG);
         Socket socket = send("GET /first HTTP/1.1\r\n\r\n" + LAST);
