@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPromise;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.DateFormatter;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
@@ -79,7 +80,9 @@ final class ChannelResponder implements Responder {
 
     @Override
     public boolean write(String text) {
-        return deliver(new DefaultHttpContent(Unpooled.copiedBuffer(text, UTF_8)), () -> {});
+        // A client that has left looks the same as one that has only closed its sending side.
+        return deliver(new DefaultHttpContent(Unpooled.copiedBuffer(text, UTF_8)), () -> {})
+                && !((DuplexChannel) channel).isInputShutdown();
     }
 
     private boolean deliver(Object message, Runnable afterwards) {

@@ -4,6 +4,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpObject;
@@ -195,6 +196,18 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     private void close() {
         var _ = channel.close();
+    }
+
+    /** A client that half-closes TCP after a complete request still gets the response. */
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            if (state == State.HANDLING) {
+                state = State.CLOSING;
+            } else if (state != State.CLOSING || handlers == 0) {
+                close();
+            }
+        }
     }
 
     @Override

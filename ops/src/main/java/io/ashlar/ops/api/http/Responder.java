@@ -12,6 +12,6 @@ public interface Responder {
     /** Starts a response of status 200 whose body lasts until the handler returns. */
     void startStream(String mediaType);
 
-    /** Appends text to a stream, and returns false if the connection is closed. */
+    /** Appends text to a stream, and returns false if either side of the connection is closed. */
     boolean write(String text);
 }

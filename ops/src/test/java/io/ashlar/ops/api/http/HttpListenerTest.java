@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.StorageException;
+import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -158,6 +160,29 @@ class HttpListenerTest {
     }
 
     @Test
+    void answersAClientThatHasClosedItsSendingSide() throws IOException {
+        listen(LONG, LONG, LONG);
+        Socket complete = send("GET /block HTTP/1.1\r\n\r\n");
+        complete.shutdownOutput();
+        Socket truncated = send("POST / HTTP/1.1\r\nContent-Length: 2\r\n\r\na");
+        truncated.shutdownOutput();
+        assertEquals(-1, truncated.getInputStream().read());
+
+        release.release();
+        assertReceives(complete, "/block 0");
+        assertEquals(-1, complete.getInputStream().read());
+    }
+
+    @Test
+    void endsAStreamWhenItsClientClosesItsSendingSide() throws IOException {
+        listen(LONG, LONG, LONG);
+        Socket socket = send("GET /endless HTTP/1.1\r\n\r\n");
+        socket.shutdownOutput();
+        InputStream stream = socket.getInputStream();
+        assertThrows(EOFException.class, () -> stream.skipNBytes(1 << 30));
+    }
+
+    @Test
     void answersOnlyTheFirstOfPipelinedRequests() throws IOException {
         listen(LONG, LONG, LONG);
         Socket socket = send("GET /first HTTP/1.1\r\n\r\n" + LAST);
@@ -213,8 +238,8 @@ class HttpListenerTest {
         for (int i = 0; i < 2; i++) {
             Socket leaving = send("GET /block HTTP/1.1\r\n\r\n");
             arrived.acquireUninterruptibly();
-            leaving.shutdownOutput();
-            assertEquals(-1, leaving.getInputStream().read());
+            leaving.setSoLinger(true, 0); // a reset, because a half-closed connection stays open
+            leaving.close();
         }
 
         assertReceives(send(""), "HTTP/1.1 429");
