@@ -4,12 +4,15 @@ import ch.qos.logback.classic.ClassicConstants;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.PatternLayout;
+import ch.qos.logback.classic.pattern.ClassicConverter;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.util.DefaultJoranConfigurator;
 import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import io.ashlar.common.config.Printable;
 import java.util.List;
 
 /**
@@ -75,9 +78,9 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     }
 
     private static ConsoleAppender<ILoggingEvent> standardError(LoggerContext logs) {
-        PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+        LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
         encoder.setContext(logs);
-        encoder.setPattern(LINE);
+        encoder.setLayout(layout(logs));
         encoder.start();
         ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>();
         appender.setContext(logs);
@@ -86,5 +89,22 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         appender.setEncoder(encoder);
         appender.start();
         return appender;
+    }
+
+    static PatternLayout layout(LoggerContext logs) {
+        PatternLayout layout = new PatternLayout();
+        layout.setContext(logs);
+        layout.getInstanceConverterMap().put("msg", EscapedMessage::new);
+        layout.setPattern(LINE);
+        layout.start();
+        return layout;
+    }
+
+    /** A message may quote a user's text. */
+    private static final class EscapedMessage extends ClassicConverter {
+        @Override
+        public String convert(ILoggingEvent line) {
+            return Printable.line(String.valueOf(line.getFormattedMessage()));
+        }
     }
 }

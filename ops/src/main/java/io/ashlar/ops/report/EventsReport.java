@@ -1,6 +1,7 @@
 package io.ashlar.ops.report;
 
 import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.config.Printable;
 import io.ashlar.metadata.model.NewsRow;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -44,7 +45,7 @@ public record EventsReport(List<Event> events) implements Report {
 
         @Override
         public String text() {
-            return TIME.format(Instant.parse(at)) + "  " + message;
+            return TIME.format(Instant.parse(at)) + "  " + Printable.line(message);
         }
     }
 

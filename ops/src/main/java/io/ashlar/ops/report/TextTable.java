@@ -1,5 +1,6 @@
 package io.ashlar.ops.report;
 
+import io.ashlar.common.config.Printable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -24,7 +25,7 @@ final class TextTable {
         }
         List<String> line = new ArrayList<>();
         for (Object cell : cells) {
-            String text = cell.toString();
+            String text = Printable.line(cell.toString());
             line.add(text.isEmpty() ? "-" : text);
         }
         lines.add(line);

@@ -337,4 +337,12 @@ class RequestsTest {
                 .send("GET /v1/space?deviceClass=ssd")
                 .expectProblem(404, "NOT_FOUND", "no device has the class");
     }
+
+    @Test
+    void aNodesNameHasNoControlCharacters() {
+        api.createWithSnapshot("db");
+        api.admin
+                .send("POST /v1/volumes/db/publications {'node':'a\\nb'}")
+                .expectProblem(400, "INVALID", "control characters");
+    }
 }

@@ -21,6 +21,7 @@ import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.RequiredAuthentication;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.Utf8;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
@@ -184,10 +185,12 @@ final class PublicationPlans {
                     "'%s' ends with a publication's number: publish to '%s'"
                             .formatted(node, NodeNqn.withoutNumber(node)));
         }
-        if (node.isEmpty() || node.length() > MAX_NODE_NAME) {
+        if (node.isEmpty() || node.length() > MAX_NODE_NAME || !Utf8.isOneLine(node)) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "a node's name must have 1 to " + MAX_NODE_NAME + " characters");
+                    "a node's name must have 1 to "
+                            + MAX_NODE_NAME
+                            + " characters, and no control characters");
         }
     }
 

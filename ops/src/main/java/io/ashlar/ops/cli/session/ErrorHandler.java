@@ -1,5 +1,6 @@
 package io.ashlar.ops.cli.session;
 
+import io.ashlar.common.config.Printable;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.io.PrintWriter;
@@ -29,9 +30,9 @@ public final class ErrorHandler implements IExecutionExceptionHandler, IParamete
             err.println("ashlar: internal error, please report it with this stack trace");
             e.printStackTrace(err);
         } else if (session.format() == OutputFormat.JSON) {
-            err.println(Session.json(error));
+            err.println(Printable.lines(Session.json(error)));
         } else {
-            err.println("ashlar: " + oneLine(error));
+            err.println("ashlar: " + Printable.line(oneLine(error)));
         }
         return CommandLine.ExitCode.SOFTWARE;
     }

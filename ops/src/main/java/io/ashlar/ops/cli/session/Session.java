@@ -1,6 +1,7 @@
 package io.ashlar.ops.cli.session;
 
 import io.ashlar.common.config.HostPort;
+import io.ashlar.common.config.Printable;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -175,7 +176,8 @@ public final class Session implements ClusterAccess {
 
     /** Prints a result. */
     public void print(Report report) {
-        out.println(format == OutputFormat.JSON ? Json.text(report) : report.text());
+        out.println(
+                Printable.lines(format == OutputFormat.JSON ? Json.text(report) : report.text()));
         out.flush();
     }
 
@@ -190,7 +192,7 @@ public final class Session implements ClusterAccess {
 
     /** Like {@link #show}, but without a line break. */
     public boolean showPart(String text) {
-        out.print(text);
+        out.print(Printable.lines(text));
         return !out.checkError();
     }
 
@@ -205,7 +207,8 @@ public final class Session implements ClusterAccess {
      * failed.
      */
     public boolean printLine(Report report) {
-        out.println(format == OutputFormat.JSON ? Json.line(report) : report.text());
+        out.println(
+                Printable.lines(format == OutputFormat.JSON ? Json.line(report) : report.text()));
         return !out.checkError();
     }
 

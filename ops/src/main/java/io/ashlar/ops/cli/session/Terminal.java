@@ -1,5 +1,6 @@
 package io.ashlar.ops.cli.session;
 
+import io.ashlar.common.config.Printable;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.report.Report;
@@ -89,7 +90,7 @@ public final class Terminal {
     static void repeat(Predicate<String> show, Supplier<? extends Report> report) {
         String text;
         do {
-            text = text(report);
+            text = Printable.lines(text(report));
         } while (show.test(CLEAR_SCREEN + text) && waited());
     }
 

@@ -1,5 +1,6 @@
 package io.ashlar.ops.cli.session;
 
+import io.ashlar.common.config.Printable;
 import java.io.PrintWriter;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -35,7 +36,7 @@ public final class Warnings implements Consumer<String> {
     }
 
     private void print(String warning) {
-        err.println("ashlar: warning: " + warning);
+        err.println("ashlar: warning: " + Printable.lines(warning));
         err.flush();
     }
 }
