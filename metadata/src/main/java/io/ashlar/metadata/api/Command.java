@@ -1015,4 +1015,11 @@ public sealed interface Command {
      */
     @Internal
     record ApplySelectors() implements Command {}
+
+    /**
+     * Asks the process of a running operation to stop it. It changes nothing in any other state.
+     * Answered with {@code Done}.
+     */
+    @Internal
+    record CancelOperation(UUID id) implements Command {}
 }

@@ -221,7 +221,7 @@ public final class Chronicle {
                     TokenClusterEvents.delegated(tables, e, watch(e.change()), atMillis);
             case Event.RequestRecorded _ -> NOTHING;
             case Event.OperationStarted _ -> NOTHING;
-            case Event.OperationUpdated _ -> NOTHING;
+            case Event.OperationUpdated _, Event.OperationCancelled _ -> NOTHING;
             case Event.RewriteUpdated e -> RewriteClusterEvents.updated(tables, e, atMillis);
             case Event.RewriteEnded e -> RewriteClusterEvents.ended(tables, e, atMillis);
             case Event.RewriteStarted _, Event.SnapshotHeld _, Event.HoldReleased _ -> NOTHING;

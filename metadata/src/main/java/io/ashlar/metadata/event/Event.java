@@ -74,7 +74,7 @@ public sealed interface Event {
     /**
      * The highest feature level that this version can apply, for events and for {@link Stamped}.
      */
-    int LEVEL = 11;
+    int LEVEL = 12;
 
     // The following constants are released. New code uses Feature.
 
@@ -1121,6 +1121,15 @@ public sealed interface Event {
         @Override
         public int level() {
             return Feature.SELECTORS.peerLevel();
+        }
+    }
+
+    /** An attempt of an operation was asked to stop. Precondition: it is running. */
+    @Internal
+    record OperationCancelled(OperationAttempt attempt, long atMillis) implements Event {
+        @Override
+        public int level() {
+            return Feature.CANCELLATION.peerLevel();
         }
     }
 }

@@ -70,7 +70,9 @@ public enum Feature {
     /** Selectors, which give schedules to the volumes with certain labels. */
     SELECTORS(11, 0),
     /** Reports of the paths that NVMe hosts have connected. */
-    HOST_PATHS(1, 7);
+    HOST_PATHS(1, 7),
+    /** Cancellation of the jobs of the API. */
+    CANCELLATION(12, 0);
 
     private final int peerLevel;
     private final int serverLevel;

@@ -14,7 +14,7 @@ import java.util.UUID;
  * @param attempt the number of its latest attempt, from 1
  * @param progress the completed fraction, from 0 to 1
  * @param result opaque text of at most {@link #MAX_RESULT_BYTES} in UTF-8
- * @param error the reason why it failed
+ * @param error the reason why it failed; while it runs, the mark of a cancellation
  */
 @Internal
 public record OperationRow(
@@ -36,6 +36,12 @@ public record OperationRow(
 
     /** The maximum size of a result. */
     public static final int MAX_RESULT_BYTES = 16 << 10;
+
+    /** The result of a running operation that waits for its turn. */
+    public static final String QUEUED = "queued";
+
+    /** The beginning of the result of an operation that has failed because it was cancelled. */
+    public static final String CANCELLED = "the job was cancelled";
 
     /** The state of the latest attempt. */
     public enum State {
@@ -65,5 +71,15 @@ public record OperationRow(
                 code,
                 createdAtMillis,
                 atMillis);
+    }
+
+    /** Whether it was asked to stop, and has not reported its end. */
+    public boolean cancelling() {
+        return state == State.RUNNING && error.equals(Optional.of(ErrorCode.CONFLICT));
+    }
+
+    /** Returns a copy that is asked to stop. That does not count as a report of its process. */
+    public OperationRow asCancelling() {
+        return updated(state, progress, result, Optional.of(ErrorCode.CONFLICT), updatedAtMillis);
     }
 }

@@ -300,6 +300,7 @@ final class PairCommands {
                 new Command.FormCluster(Cluster.ID),
                 new Command.Configure(new ClusterSettings(PairCluster.MIB, PairCluster.STEP)),
                 new Command.SwitchBalancer(true),
+                new Command.CancelOperation(ID),
                 new Command.CreateVolume(ID, "new", PairCluster.MIB, 0, PairCluster.TWO_MIRRORS),
                 new Command.PlanSnapshots(
                         ID,

@@ -566,7 +566,9 @@ public final class Samples {
                                                         ASSIGNMENT, Optional.of(SELECTED_BACKUPS)),
                                                 new Event.SelectorsApplied.Planned(
                                                         ASSIGNMENT, Optional.empty())))),
-                        301));
+                        301),
+                new Event.OperationCancelled(
+                        new OperationAttempt(new UUID(5, 6), 2), 1_800_000_000_000L));
     }
 
     static List<Command> commands() {
@@ -712,7 +714,8 @@ public final class Samples {
                 new Command.ApplySelectors(),
                 new Command.PublishToHost("db", "nqn.host", true, true, true),
                 new Command.ForceDrainServer(SERVER),
-                new Command.ForceRemoveServer(SERVER));
+                new Command.ForceRemoveServer(SERVER),
+                new Command.CancelOperation(new UUID(5, 6)));
     }
 
     private static final ServerReport REPORT =

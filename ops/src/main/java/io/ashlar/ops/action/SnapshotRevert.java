@@ -18,7 +18,10 @@ public final class SnapshotRevert {
     private final ClusterAccess cluster;
     private final Consumer<String> warnings;
 
-    public SnapshotRevert(ClusterAccess cluster, Consumer<String> warnings) {
+    private final Progress progress;
+
+    public SnapshotRevert(ClusterAccess cluster, Progress progress, Consumer<String> warnings) {
+        this.progress = progress;
         this.cluster = cluster;
         this.warnings = warnings;
     }
@@ -40,14 +43,15 @@ public final class SnapshotRevert {
         }
         return report(
                 wanted,
-                rewrite.run(new Content(wanted), request, new OverwritePolicy(force, true)));
+                rewrite.run(
+                        new Content(wanted, progress), request, new OverwritePolicy(force, true)));
     }
 
     /** Finishes an interrupted revert of this volume. */
     public RevertReport finish(VolumeRewrite rewrite, RewriteRow row, boolean force) {
         SnapshotSource wanted =
                 new VolumeExports(cluster).source(rewrite.volumeName() + "@" + row.source().name());
-        return report(wanted, rewrite.finish(row, new Content(wanted), force));
+        return report(wanted, rewrite.finish(row, new Content(wanted, progress), force));
     }
 
     private RevertReport earlierResult(SnapshotSource wanted, RewriteRequest request) {
@@ -71,7 +75,7 @@ public final class SnapshotRevert {
      * A snapshot of the volume itself, of which only the blocks that have changed since are
      * written.
      */
-    private record Content(SnapshotSource wanted) implements RewriteContent {
+    private record Content(SnapshotSource wanted, Progress progress) implements RewriteContent {
 
         @Override
         public RewriteSource source() {
@@ -104,13 +108,27 @@ public final class SnapshotRevert {
             if (start == Start.REPLACED || previous.isEmpty()) {
                 long size = target.volume().sizeBytes();
                 target.discard(size);
-                return SnapshotCopy.copy(wanted, SnapshotCopy.allocated(wanted, size), target);
+                return copy(SnapshotCopy.allocated(wanted, size), target);
             }
             SnapshotCopy.Ranges changes = SnapshotCopy.changes(wanted, previous.get());
             if (start == Start.RESUMED) {
                 target.discard(changes);
             }
-            return SnapshotCopy.copy(wanted, changes, target);
+            return copy(changes, target);
+        }
+
+        private long copy(SnapshotCopy.Ranges ranges, RewriteTarget target) {
+            long[] total = {0};
+            ranges.each(run -> total[0] += run.length());
+            try {
+                return SnapshotCopy.copy(
+                        wanted,
+                        ranges,
+                        target,
+                        done -> progress.show(Math.min(1, (double) done / total[0]), total[0]));
+            } finally {
+                progress.end();
+            }
         }
     }
 }

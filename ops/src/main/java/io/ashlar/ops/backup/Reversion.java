@@ -37,6 +37,7 @@ public final class Reversion {
                     public void flush() {
                         volume.flush();
                     }
-                });
+                },
+                _ -> {});
     }
 }

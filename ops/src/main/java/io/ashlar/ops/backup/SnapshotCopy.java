@@ -9,6 +9,7 @@ import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.attach.BulkExport;
 import java.util.Arrays;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /** Copies ranges of a snapshot to a volume. Blocks of zeros take no space there. */
 @Internal
@@ -71,27 +72,45 @@ public final class SnapshotCopy {
      * Gives the ranges the snapshot's content, and flushes. Bytes beyond the snapshot's size become
      * zeros.
      *
+     * @param copied receives the number of bytes that are done, on the calling thread
      * @return the total length of the ranges
      */
-    public static long copy(SnapshotSource snapshot, Ranges ranges, Target target) {
+    public static long copy(
+            SnapshotSource snapshot, Ranges ranges, Target target, LongConsumer copied) {
         return copy(
                 snapshot,
                 ranges,
                 target,
+                copied,
                 (_, _, cause) -> {
                     throw cause;
                 });
     }
 
     /**
-     * Like {@link #copy(SnapshotSource, Ranges, Target)}, but lets the caller skip unreadable
-     * blocks.
+     * Like {@link #copy(SnapshotSource, Ranges, Target, LongConsumer)}, but lets the caller skip
+     * unreadable blocks.
      */
     public static long copy(
             SnapshotSource snapshot, Ranges ranges, Target target, Unreadable unreadable) {
+        return copy(snapshot, ranges, target, _ -> {}, unreadable);
+    }
+
+    private static long copy(
+            SnapshotSource snapshot,
+            Ranges ranges,
+            Target target,
+            LongConsumer copied,
+            Unreadable unreadable) {
         long[] bytes = {0};
         try (BulkClient source = snapshot.open();
-                Ahead<Integer> writing = new Ahead<>(IN_FLIGHT, count -> bytes[0] += count)) {
+                Ahead<Integer> writing =
+                        new Ahead<>(
+                                IN_FLIGHT,
+                                count -> {
+                                    bytes[0] += count;
+                                    copied.accept(bytes[0]);
+                                })) {
             ranges.each(run -> {
                 for (long at = run.offset(); at < run.end(); at += PIECE_BYTES) {
                     long from = at;

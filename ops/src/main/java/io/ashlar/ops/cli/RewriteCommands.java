@@ -77,7 +77,8 @@ final class RewriteCommands {
         Report report =
                 switch (row.source().kind()) {
                     case REVERT ->
-                            new SnapshotRevert(session, warnings).finish(rewrite, row, force);
+                            new SnapshotRevert(session, CopyProgress.of(session, err), warnings)
+                                    .finish(rewrite, row, force);
                     case RESTORE ->
                             BackupRestore.finish(
                                     session,

@@ -30,6 +30,7 @@ import io.ashlar.ops.action.VolumeCreation;
 import io.ashlar.ops.action.VolumeExports;
 import io.ashlar.ops.backup.SnapshotSource;
 import io.ashlar.ops.cli.session.Confirmation;
+import io.ashlar.ops.cli.session.CopyProgress;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cli.session.Warnings;
 import io.ashlar.ops.report.DoneReport;
@@ -60,12 +61,14 @@ import picocli.CommandLine.Parameters;
 final class SnapshotCommands {
 
     private final Session session;
+    private final PrintWriter err;
     private final Confirmation confirmation;
     private final Warnings warnings;
 
     SnapshotCommands(Session session, PrintWriter err, Confirmation confirmation) {
         this.warnings = new Warnings(session, err);
         this.session = session;
+        this.err = err;
         this.confirmation = confirmation;
     }
 
@@ -340,7 +343,8 @@ final class SnapshotCommands {
                     "volume '" + name.volume() + "' was not reverted: the answer was not yes");
         }
         session.print(
-                new SnapshotRevert(session, warnings).run(name, RewriteRequest.once(), force));
+                new SnapshotRevert(session, CopyProgress.of(session, err), warnings)
+                        .run(name, RewriteRequest.once(), force));
         warnings.succeeded();
     }
 

@@ -69,6 +69,7 @@ final class Subcommands {
         all.put("df", () -> new DfCommand(session));
         all.put("console", () -> new ConsoleCommand(session));
         all.put("api", () -> new ApiCommand(session));
+        all.put("job", () -> new JobCommands(session));
         all.put("csi", () -> new CsiCommand(session));
         all.put("device", () -> new DeviceCommands(session));
         all.put("mirror", () -> new MirrorCommands(session));

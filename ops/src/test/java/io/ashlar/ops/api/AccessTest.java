@@ -99,6 +99,7 @@ class AccessTest {
             streamEvents pvPVA
             listJobs pvPVA
             getJob pvPVA
+            cancelJob PVA
             """;
 
     private record Probe(String id, String allowed, String template) {

@@ -50,6 +50,7 @@ class CatalogCommandsTest {
             rewrite finish: StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot
             rewrite undo: StartRewrite UpdateRewrite EndRewrite DeleteSnapshot DeleteVolume
             hold release: ReleaseHold
+            job cancel: CancelOperation
             server drain: DrainServer ForceDrainServer
             server maintenance enter: EnterMaintenance
             server maintenance exit: ExitMaintenance
@@ -76,7 +77,7 @@ class CatalogCommandsTest {
             volume export, volume handover, volume list, volume reconnect, volume show,
             snapshot diff, snapshot list, snapshot mark, snapshot schedules,
             backup claims, backup delete, backup list, backup prune, backup release, backup repair,
-            backup schedules, backup tables, backup verify, rewrite list, hold list,
+            backup schedules, backup tables, backup verify, rewrite list, hold list, job list,
             bench, attach, detach, server list, status, explain, doctor, events, top, df, console,
             device adopt, device describe, device export, device inspect, device replace,
             device verify, balance, token list, metadata add, metadata check, metadata export,

@@ -88,6 +88,7 @@ public final class EventApplier {
                     TokenChanges.delegated(tables, e, () -> apply(tables, e.change()));
             case Event.RequestRecorded e -> TokenChanges.recorded(tables, e);
             case Event.OperationStarted e -> OperationChanges.started(tables, e);
+            case Event.OperationCancelled e -> OperationChanges.cancelled(tables, e);
             case Event.OperationUpdated e -> OperationChanges.updated(tables, e);
             case Event.RewriteStarted e -> RewriteChanges.started(tables, e);
             case Event.RewriteUpdated e -> RewriteChanges.updated(tables, e);

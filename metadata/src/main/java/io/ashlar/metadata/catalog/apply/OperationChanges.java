@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.apply;
 
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
@@ -62,11 +63,23 @@ final class OperationChanges {
         if (found.isEmpty()) {
             return new Stale(e.attempt() + " has ended");
         }
-        OperationRow row =
-                found.get()
-                        .row()
-                        .updated(e.state(), e.progress(), e.result(), e.error(), e.atMillis());
+        OperationRow before = found.get().row();
+        Optional<ErrorCode> error =
+                before.cancelling() && e.state() == OperationRow.State.RUNNING
+                        ? before.error()
+                        : e.error();
+        OperationRow row = before.updated(e.state(), e.progress(), e.result(), error, e.atMillis());
         tables.operations().put(found.get().key(), found.get().with(row));
+        return new Applied(new Answer.Done());
+    }
+
+    static ApplyResult cancelled(Tables tables, Event.OperationCancelled e) {
+        Optional<StoredOperation> found = OperationRule.running(tables, e.attempt(), e.atMillis());
+        if (found.isEmpty()) {
+            return new Stale(e.attempt() + " has ended");
+        }
+        tables.operations()
+                .put(found.get().key(), found.get().with(found.get().row().asCancelling()));
         return new Applied(new Answer.Done());
     }
 

@@ -140,6 +140,7 @@ public final class CommandPlanner {
                             tables, leader, c, inner -> checked(tables, leader, inner));
             case Command.RecordRequest _, Command.StartOperation _ ->
                     throw new Refusal(ErrorCode.INVALID, "this command needs an API token");
+            case Command.CancelOperation c -> OperationPlans.cancel(tables, leader, c);
             case Command.UpdateOperation c -> OperationPlans.update(tables, leader, c);
             case Command.StartRewrite c -> RewritePlans.start(tables, leader, c);
             case Command.UpdateRewrite c -> RewritePlans.update(tables, leader, c);

@@ -6,6 +6,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.OperationRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.catalog.rules.VolumeSchedules;
@@ -136,6 +137,12 @@ record CommandScope(Role role, List<String> names, String text) {
                                             c.volume().isEmpty()
                                                     ? ""
                                                     : " on volume " + c.volume()));
+            case Command.CancelOperation c ->
+                    volumes(
+                            OperationRule.find(tables, c.id())
+                                    .map(found -> List.of(found.row().volume()))
+                                    .orElse(UNKNOWN),
+                            "job " + c.id() + " was cancelled");
             case Command.StartRewrite c -> volume(tables, c.row().volume(), "");
             case Command.UpdateRewrite c -> volume(tables, c.volume(), "");
             case Command.EndRewrite c -> volume(tables, c.volume(), "");

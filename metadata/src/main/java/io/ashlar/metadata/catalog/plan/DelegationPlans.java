@@ -78,6 +78,9 @@ final class DelegationPlans {
         if (!scope.names().stream().allMatch(token::covers)) {
             throw outsidePrefix();
         }
+        if (request.command() instanceof Command.CancelOperation c) {
+            OperationPlans.checkMayCancel(tables, token, c);
+        }
         SelectorPlans.checkKeepsBackups(tables, token, request.command());
         Decision inner =
                 switch (request.command()) {

@@ -11,6 +11,7 @@ import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.OperationAttempt;
 import io.ashlar.metadata.model.OperationRow;
+import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.StoredOperation;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.Utf8;
@@ -120,6 +121,28 @@ final class OperationPlans {
                 .filter(row -> row.state() != OperationRow.State.RUNNING)
                 .map(_ -> new Answered(new Answer.Done()))
                 .orElseThrow(() -> fenced(c.attempt()));
+    }
+
+    static void checkMayCancel(TablesView tables, TokenRow token, Command.CancelOperation c) {
+        if (token.role() != Role.ADMIN
+                && !tables.operationOwners().get(c.id()).equals(Optional.of(token.id()))) {
+            throw new Refusal(
+                    ErrorCode.DENIED, "only an administrator may cancel the job of another token");
+        }
+    }
+
+    static Decision cancel(TablesView tables, LeaderView leader, Command.CancelOperation c) {
+        OperationRow row =
+                OperationRule.find(tables, c.id())
+                        .orElseThrow(
+                                () -> new Refusal(ErrorCode.NOT_FOUND, "there is no job " + c.id()))
+                        .row();
+        return OperationRule.isActive(row, leader.clockMillis()) && !row.cancelling()
+                ? new Proposed(
+                        new Event.OperationCancelled(
+                                new OperationAttempt(row.id(), row.attempt()),
+                                leader.clockMillis()))
+                : new Answered(new Answer.Done());
     }
 
     static Refusal fenced(OperationAttempt attempt) {

@@ -5,8 +5,8 @@ import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.ops.api.http.Problem;
 import io.ashlar.ops.api.route.Bodies;
 import io.ashlar.ops.api.route.Located;
+import io.ashlar.ops.report.ApiJobsReport;
 import java.time.Instant;
-import java.util.Locale;
 import java.util.Optional;
 
 /** A long operation, which an API instance runs in the background. */
@@ -25,17 +25,22 @@ record Job(
         String createdAt,
         String updatedAt,
         Optional<JobResult> result,
-        Optional<Problem> error)
+        Optional<Problem> error,
+        @JsonPropertyDescription(
+                        "While it runs: `queued` until its turn, `working`, or `cancelling`.")
+                Optional<String> phase,
+        @JsonPropertyDescription(
+                        "Present, and true, if it is stopping or has stopped because it was cancelled.")
+                Optional<Boolean> cancelled)
         implements Located {
 
     static Job of(OperationRow row, long nowMillis) {
+        ApiJobsReport.Row job = ApiJobsReport.Row.of(row, nowMillis);
         return new Job(
-                row.id().toString(),
-                row.kind(),
-                Optional.of(row.volume()).filter(name -> !name.isEmpty()),
-                row.interrupted(nowMillis)
-                        ? "interrupted"
-                        : row.state().name().toLowerCase(Locale.ROOT),
+                job.id(),
+                job.kind(),
+                job.volume(),
+                job.state(),
                 row.progress(),
                 row.attempt(),
                 Instant.ofEpochMilli(row.createdAtMillis()).toString(),
@@ -43,7 +48,11 @@ record Job(
                 Optional.of(row.result())
                         .filter(_ -> row.state() == OperationRow.State.SUCCEEDED)
                         .map(text -> Bodies.readStored(text, JobResult.class)),
-                row.error().map(code -> Problem.of(code, row.result())));
+                row.error()
+                        .filter(_ -> !row.cancelling())
+                        .map(code -> Problem.of(code, row.result())),
+                job.phase(),
+                Optional.of(true).filter(_ -> job.cancelled()));
     }
 
     @Override

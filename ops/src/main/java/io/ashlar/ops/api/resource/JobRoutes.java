@@ -5,9 +5,11 @@ import static io.ashlar.ops.api.route.Access.READ;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.ops.action.Arguments;
+import io.ashlar.ops.api.route.Access;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Page;
 import io.ashlar.ops.api.route.Paging;
@@ -16,7 +18,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** The routes that show jobs. A token with a prefix sees only the jobs that it has started. */
+/**
+ * The routes that show and cancel jobs. A token with a prefix sees only the jobs that it has
+ * started.
+ */
 final class JobRoutes {
 
     private JobRoutes() {}
@@ -30,7 +35,13 @@ final class JobRoutes {
                                 "Lists the jobs of the last 24 hours, oldest first.")
                         .lists(Job.class, JobRoutes::list),
                 Route.of("GET /v1/jobs/{job}", "getJob", READ, "Shows a job.")
-                        .answers(200, Job.class, JobRoutes::show));
+                        .answers(200, Job.class, JobRoutes::show),
+                Route.of(
+                                "POST /v1/jobs/{job}/cancel",
+                                "cancelJob",
+                                Access.CHANGE_VOLUMES,
+                                "Asks a job to stop. Poll it until it has ended: it may still succeed.")
+                        .answers(200, Job.class, JobRoutes::cancel));
     }
 
     private static Optional<Job> visible(Call call, OperationRow row, long nowMillis) {
@@ -64,5 +75,13 @@ final class JobRoutes {
                 .flatMap(row -> visible(call, row, found.nowMillis()))
                 .orElseThrow(
                         () -> new StorageException(ErrorCode.NOT_FOUND, "there is no job " + id));
+    }
+
+    private static Job cancel(Call call) {
+        call.cluster()
+                .submit(
+                        new Command.CancelOperation(UUID.fromString(show(call).id())),
+                        Answer.Done.class);
+        return show(call);
     }
 }

@@ -35,6 +35,13 @@ public final class JobRunner implements AutoCloseable {
 
     private static final int MAX_JOBS = 64;
     private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(3);
+
+    /** A job that ends sooner needs no renewal. */
+    private static final Duration FIRST_RENEWAL = Duration.ofMillis(500);
+
+    /** A cancelled job that has not ended after this many renewals is interrupted. */
+    private static final int RENEWALS_TO_STOP = 4;
+
     private static final Duration CLEANUP_TIME = Duration.ofSeconds(2);
 
     private final MetadataClient group;
@@ -42,7 +49,8 @@ public final class JobRunner implements AutoCloseable {
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Semaphore slots = new Semaphore(MAX_JOBS);
 
-    private final CopySlots copies = new CopySlots(System::nanoTime);
+    private final CopySlots copies = CopySlots.forStores(System::nanoTime);
+    private final CopySlots reverts = CopySlots.forReverts(System::nanoTime);
     private final SharedStores stores = new SharedStores(copies::isStuck);
 
     /** The caller closes the client, after this runner. */
@@ -66,16 +74,30 @@ public final class JobRunner implements AutoCloseable {
             String volume,
             Function<RunningJob, String> store,
             Function<RunningJob, JobResult> work) {
+        String tenant =
+                call.token().prefix().isEmpty()
+                        ? "token " + call.token().name()
+                        : call.token().prefix();
         return start(
                 call,
                 volume,
-                job ->
-                        copies.run(
-                                store.apply(job),
-                                () -> {
-                                    job.renew(); // checks that the name still means the same volume
-                                    return stores.use(() -> work.apply(job));
-                                }));
+                job -> {
+                    String location = store.apply(job);
+                    job.setQueued(true);
+                    return (location.isEmpty() ? reverts : copies)
+                            .run(
+                                    tenant,
+                                    location,
+                                    job::checkNotCancelled,
+                                    () -> {
+                                        job.setQueued(false);
+                                        job.renew(); // checks that the name still means the
+                                        // same volume
+                                        job.pollCancellation();
+                                        job.checkNotCancelled();
+                                        return stores.use(() -> work.apply(job));
+                                    });
+                });
     }
 
     /**
@@ -145,18 +167,27 @@ public final class JobRunner implements AutoCloseable {
 
     private static JobResult await(RunningJob job, Future<JobResult> task)
             throws ExecutionException, InterruptedException {
-        while (true) {
+        Duration interval = FIRST_RENEWAL;
+        int renewalsWhileCancelled = 0;
+        while (renewalsWhileCancelled < RENEWALS_TO_STOP) {
             try {
-                return task.get(RENEWAL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                return task.get(interval.toMillis(), TimeUnit.MILLISECONDS);
             } catch (TimeoutException _) {
                 renew(job);
             }
+            interval = RENEWAL_INTERVAL;
+            renewalsWhileCancelled += job.isCancelled() ? 1 : 0;
         }
+        if (task.cancel(true)) {
+            throw new ExecutionException(RunningJob.cancellation());
+        }
+        return task.get();
     }
 
     private static void renew(RunningJob job) {
         try {
             job.renew();
+            job.pollCancellation();
         } catch (StorageException e) {
             if (e.code() != ErrorCode.UNAVAILABLE || job.isOverdue()) {
                 throw e;

@@ -138,7 +138,7 @@ final class RewriteRoutes {
         RewriteRow row = rewrite.unfinished().orElseThrow(() -> VolumeRewrite.noRewrite(volume));
         if (row.source().kind() == RewriteSource.Kind.REVERT) {
             RevertReport done =
-                    new SnapshotRevert(job.cluster(), job::warn).finish(rewrite, row, false);
+                    new SnapshotRevert(job.cluster(), job, job::warn).finish(rewrite, row, false);
             return JobResult.overwritten(done.bytes(), Optional.of(done.before()));
         }
         // A token gives access to no file or store but those of this instance.

@@ -5,6 +5,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.OperationAttempt;
 import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.ops.action.Answers;
@@ -47,7 +48,12 @@ final class RunningJob implements Progress {
     private final PathRedaction redaction;
     private final Set<String> warnings = new CopyOnWriteArraySet<>();
     private volatile double fraction;
+    private volatile boolean queued;
+    private volatile boolean cancelled;
     private volatile long confirmedAtNanos;
+
+    /** A job that copies no data has nothing to clean up, so any query may end it. */
+    private volatile boolean waitsOnly = true;
 
     /**
      * Represents the attempt that the metadata group has just started.
@@ -102,6 +108,9 @@ final class RunningJob implements Progress {
     }
 
     private void confirm() {
+        if (waitsOnly) {
+            checkNotCancelled();
+        }
         if (clock.getAsLong() - confirmedAtNanos > TRUSTED.toNanos()) {
             renew();
         }
@@ -115,8 +124,44 @@ final class RunningJob implements Progress {
      */
     void renew() {
         long sentAt = clock.getAsLong();
-        update(OperationRow.State.RUNNING, fraction, "", Optional.empty());
+        update(
+                OperationRow.State.RUNNING,
+                fraction,
+                queued ? OperationRow.QUEUED : "",
+                Optional.empty());
         confirmedAtNanos = sentAt;
+    }
+
+    /** Sets whether a job that copies data waits for its turn. The next renewal reports that. */
+    void setQueued(boolean waiting) {
+        queued = waiting;
+        waitsOnly = false;
+    }
+
+    /** Reads whether a user has cancelled the job. */
+    void pollCancellation() {
+        cancelled =
+                Answers.expect(
+                                group.ask(new Query.ListOperations(Optional.of(id()))),
+                                Answer.Operations.class)
+                        .operations()
+                        .stream()
+                        .anyMatch(OperationRow::cancelling);
+    }
+
+    boolean isCancelled() {
+        return cancelled;
+    }
+
+    /** Makes the work of a cancelled job fail, so that it cleans up as after any other failure. */
+    void checkNotCancelled() {
+        if (cancelled) {
+            throw cancellation();
+        }
+    }
+
+    static StorageException cancellation() {
+        return new StorageException(ErrorCode.CONFLICT, OperationRow.CANCELLED);
     }
 
     void warn(String warning) {
@@ -128,6 +173,9 @@ final class RunningJob implements Progress {
     @Override
     public void show(double done, long bytes) {
         fraction = done;
+        if (done < 1) {
+            checkNotCancelled();
+        }
     }
 
     @Override
@@ -140,7 +188,12 @@ final class RunningJob implements Progress {
     }
 
     void fail(StorageException cause) {
-        String text = shown(String.valueOf(cause.getMessage()), MAX_ERROR_LENGTH);
+        String message = String.valueOf(cause.getMessage());
+        String prefix =
+                cancelled && !message.startsWith(OperationRow.CANCELLED)
+                        ? OperationRow.CANCELLED + ": "
+                        : "";
+        String text = shown(prefix + message, MAX_ERROR_LENGTH);
         Answers.retryWhileUnavailable(
                 () -> update(OperationRow.State.FAILED, fraction, text, Optional.of(cause.code())));
     }

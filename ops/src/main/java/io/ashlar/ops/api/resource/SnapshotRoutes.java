@@ -183,7 +183,7 @@ final class SnapshotRoutes {
                 _ -> "",
                 job -> {
                     RevertReport done =
-                            new SnapshotRevert(job.cluster(), job::warn)
+                            new SnapshotRevert(job.cluster(), job, job::warn)
                                     .run(name, job.rewriteRequest(), false);
                     return JobResult.overwritten(done.bytes(), Optional.of(done.before()));
                 });

@@ -2,8 +2,10 @@ package io.ashlar.ops.api.resource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.backup.StoreActivity;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class CopySlotsTest {
     private final AtomicLong nanos = new AtomicLong();
-    private final CopySlots slots = new CopySlots(nanos::get);
+    private final CopySlots slots = CopySlots.forStores(nanos::get);
     private final BlockingQueue<String> started = new LinkedBlockingQueue<>();
     private final List<Thread> jobs = new ArrayList<>();
 
@@ -34,6 +36,10 @@ class CopySlotsTest {
      * Starts a job whose request lasts until it is interrupted, and returns when it runs or waits.
      */
     private Thread submit(String store) {
+        return submit("tenant", store);
+    }
+
+    private Thread submit(String tenant, String store) {
         Supplier<Boolean> request =
                 () -> {
                     started.add(store);
@@ -47,7 +53,9 @@ class CopySlotsTest {
                         .start(
                                 new FutureTask<>(() ->
                                         slots.run(
+                                                tenant,
                                                 store,
+                                                () -> {},
                                                 () -> StoreActivity.current().read(request))));
         jobs.add(job);
         while (!Set.of(Thread.State.WAITING, Thread.State.TIMED_WAITING).contains(job.getState())) {
@@ -61,7 +69,7 @@ class CopySlotsTest {
     }
 
     @Test
-    void jobsRunOneAtATimeInTheirOrder() throws InterruptedException {
+    void aTenantsJobsRunOneAtATimeInTheirOrder() throws InterruptedException {
         List<String> stores = List.of("a", "b", "a", "c");
         stores.forEach(this::submit);
         for (int i = 0; i < stores.size(); i++) {
@@ -86,6 +94,41 @@ class CopySlotsTest {
         assertEquals(List.of(), List.copyOf(started));
 
         passing.interrupt();
+        assertEquals("c", started.take());
+    }
+
+    @Test
+    void otherTenantsTakeTurnsBesideASlowJob() throws InterruptedException {
+        submit("a", "a-1");
+        submit("a", "a-2");
+        Thread first = submit("b", "b-1");
+        submit("b", "b-2");
+        Thread second = submit("c", "c-1");
+        assertEquals(List.of("a-1", "b-1"), List.of(started.take(), started.take()));
+        assertFalse(slots.isStuck());
+
+        first.interrupt();
+        assertEquals("c-1", started.take());
+        second.interrupt();
+        assertEquals("b-2", started.take());
+    }
+
+    @Test
+    void aCancelledJobLeavesTheQueue() throws InterruptedException {
+        Thread first = submit("a");
+        assertEquals("a", started.take());
+        assertThrows(
+                StorageException.class,
+                () ->
+                        slots.run(
+                                "tenant",
+                                "b",
+                                () -> {
+                                    throw RunningJob.cancellation();
+                                },
+                                () -> started.add("b")));
+        submit("c");
+        first.interrupt();
         assertEquals("c", started.take());
     }
 }

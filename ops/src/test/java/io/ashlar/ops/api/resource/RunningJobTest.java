@@ -10,6 +10,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.Quota;
@@ -107,5 +108,33 @@ class RunningJobTest {
         job.renew();
 
         assertFalse(job.isOverdue());
+    }
+
+    @Test
+    void aCancelledCopyFailsAtItsNextProgressAndCanStillCleanUp() {
+        RunningJob job = start();
+        job.setQueued(true);
+        job.renew();
+        assertEquals(Optional.of("queued"), shown().phase());
+        catalog.submit(new Command.CancelOperation(job.id()));
+        job.renew();
+        job.pollCancellation();
+        assertEquals(Optional.of("cancelling"), shown().phase());
+        assertEquals(Optional.empty(), shown().error());
+
+        StorageException stop = assertThrows(StorageException.class, () -> job.show(0.5, 100));
+        job.cluster().clusterId();
+        job.fail(stop);
+
+        assertEquals(Optional.of(true), shown().cancelled());
+        assertEquals(0.5, shown().progress());
+    }
+
+    private Job shown() {
+        return Job.of(
+                caller.ask(new Query.ListOperations(Optional.empty()), Answer.Operations.class)
+                        .operations()
+                        .getFirst(),
+                millis.get());
     }
 }

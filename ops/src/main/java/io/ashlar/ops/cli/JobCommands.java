@@ -1,0 +1,42 @@
+package io.ashlar.ops.cli;
+
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command.CancelOperation;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.report.ApiJobsReport;
+import java.util.Optional;
+import java.util.UUID;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code ashlar job}: the jobs of the management API. */
+@Command(name = "job", description = "Lists and cancels the jobs of the management API.")
+final class JobCommands {
+    private final Session session;
+
+    JobCommands(Session session) {
+        this.session = session;
+    }
+
+    @Command(name = "list", description = "Lists the jobs of the last 24 hours, oldest first.")
+    void list() {
+        print(Optional.empty());
+    }
+
+    @Command(
+            name = "cancel",
+            description =
+                    "Asks a job to stop, and prints its state. A revert or restore that has begun to write must then be finished or undone.")
+    void cancel(
+            @Parameters(paramLabel = "ID", description = "The id that 'job list' shows.") UUID id) {
+        session.submit(new CancelOperation(id), Answer.Done.class);
+        print(Optional.of(id));
+    }
+
+    private void print(Optional<UUID> id) {
+        session.print(
+                ApiJobsReport.of(
+                        session.ask(new Query.ListOperations(id), Answer.Operations.class)));
+    }
+}

@@ -1,0 +1,49 @@
+package io.ashlar.ops.api;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.Role;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Jobs are refused, shown and cancelled. */
+class JobsApiTest {
+    private final TestApi api;
+    private final ApiClient tenant;
+
+    JobsApiTest(@TempDir Path store) {
+        api = new TestApi(store);
+        tenant = api.client("tenant", Role.VOLUMES, "a-", Quota.NONE);
+        api.createWithSnapshot("a-1");
+    }
+
+    @AfterEach
+    void stop() {
+        api.close();
+    }
+
+    @Test
+    void aCancelledJobEndsAndItsKeyStartsItAgain() {
+        tenant.send("POST /v1/volumes/a-1/snapshots/s/clone {'name':'a-2'}").expect(201);
+        String flatten = "POST /v1/volumes/a-2/flatten"; // no server copies here, so it never ends
+        String cancel =
+                "POST /v1/jobs/"
+                        + tenant.withKey("k").send(flatten).expect(202).get("id").asText()
+                        + "/cancel";
+        api.client("same-prefix", Role.VOLUMES, "a-", Quota.NONE).send(cancel).expect(404);
+        api.client("no-prefix", Role.VOLUMES, "", Quota.NONE).send(cancel).expect(403);
+
+        JsonNode ended = tenant.await(tenant.withKey("c").send(cancel).expect(200));
+
+        assertEquals("failed", ended.get("state").asText());
+        assertTrue(ended.get("cancelled").asBoolean());
+        assertEquals(2, tenant.withKey("k").send(flatten).expect(202).get("attempt").asInt());
+        assertEquals("working", tenant.withKey("c").send(cancel).expect(200).get("phase").asText());
+        assertTrue(api.admin.send(cancel).expect(200).get("cancelled").asBoolean());
+    }
+}
