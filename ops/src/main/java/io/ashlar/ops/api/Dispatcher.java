@@ -76,7 +76,7 @@ final class Dispatcher {
         } catch (HttpRefusal refusal) {
             refuse(out, refusal.response());
         } catch (StorageException e) {
-            refuse(out, Problem.of(e.code(), String.valueOf(e.getMessage())).response());
+            refuse(out, Problem.of(Problem.codeOf(e), String.valueOf(e.getMessage())).response());
         } catch (RuntimeException e) {
             LOG.error("a request failed with an internal error", e);
             refuse(

@@ -7,9 +7,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Jobs are refused, shown and cancelled. */
 class JobsApiTest {
@@ -45,5 +48,28 @@ class JobsApiTest {
         assertEquals(2, tenant.withKey("k").send(flatten).expect(202).get("attempt").asInt());
         assertEquals("working", tenant.withKey("c").send(cancel).expect(200).get("phase").asText());
         assertTrue(api.admin.send(cancel).expect(200).get("cancelled").asBoolean());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "volumes/a-none/flatten",
+                "volumes/a-none/rewrite/finish",
+                "volumes/a-none/rewrite/undo",
+                "volumes/a-none/snapshots/s/revert",
+                "volumes/a-1/snapshots/none/revert",
+                "backup-stores/main/volumes/a-none/backups"
+            })
+    void aJobForAMissingObjectIsRefusedAtOnce(String path) {
+        tenant.withKey("k").send("POST /v1/" + path).expectProblem(404, "NOT_FOUND", "none");
+        assertEquals(List.of(), tenant.list("/v1/jobs"));
+    }
+
+    @Test
+    void aRepetitionGetsItsJobAfterTheVolumeIsGone() {
+        String flatten = "POST /v1/volumes/a-1/flatten";
+        JsonNode done = tenant.await(tenant.withKey("k").send(flatten).expect(202));
+        tenant.send("DELETE /v1/volumes/a-1?snapshots=true").expect(204);
+        assertEquals(done, tenant.withKey("k").send(flatten).expect(202));
     }
 }

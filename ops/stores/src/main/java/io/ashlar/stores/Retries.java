@@ -2,6 +2,7 @@ package io.ashlar.stores;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.objects.StoreRefusal;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.concurrent.ThreadLocalRandom;
@@ -102,7 +103,10 @@ final class Retries {
                     S3Failures.Failure failure =
                             failures.classify(operation, key, e, attempt.sent(), answered);
                     if (!failure.isTransient()) {
-                        throw new StorageException(failure.code(), failure.message(), e);
+                        throw new StorageException(
+                                failure.code(),
+                                failure.message(),
+                                failure.code() == ErrorCode.UNAVAILABLE ? new StoreRefusal(e) : e);
                     }
                     Duration failing = Duration.ofNanos(System.nanoTime() - failingSinceNanos);
                     Thread.sleep(backoff(failure, e, attempts, failing));

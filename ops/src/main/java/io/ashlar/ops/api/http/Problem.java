@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.objects.StoreRefusal;
 import io.ashlar.ops.report.Json;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Map;
@@ -48,6 +50,16 @@ public record Problem(
                 plain.detail,
                 plain.code,
                 plain.number);
+    }
+
+    /**
+     * Returns the code that callers get for a failure. {@code UNAVAILABLE} would make them repeat a
+     * request that a backup store refuses.
+     */
+    public static ErrorCode codeOf(StorageException failure) {
+        return failure.code() == ErrorCode.UNAVAILABLE && StoreRefusal.caused(failure)
+                ? ErrorCode.IO
+                : failure.code();
     }
 
     private static int status(ErrorCode code) {

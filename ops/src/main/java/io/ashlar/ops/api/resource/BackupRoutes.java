@@ -229,6 +229,7 @@ final class BackupRoutes {
         String location = store(call).location();
         Optional<String> snapshot = wanted.snapshot.map(name -> Call.name("snapshot", name));
         boolean full = wanted.full.orElse(false);
+        JobRunner.requireForNewJob(call, () -> call.cluster().volumeOrRetained(volume));
         return start(
                 call,
                 volume,

@@ -5,6 +5,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.ops.api.http.HttpRefusal;
@@ -142,6 +143,22 @@ public final class JobRunner implements AutoCloseable {
             if (!started) {
                 slots.release();
             }
+        }
+    }
+
+    /**
+     * Refuses the request for a new job at once, if {@code lookup} throws. A repeated request still
+     * gets its job, whose objects may be gone by now.
+     */
+    static void requireForNewJob(Call call, Runnable lookup) {
+        if (call.key().isEmpty()
+                || call.cluster()
+                        .ask(
+                                new Query.ListOperations(call.key().map(RequestKey::id)),
+                                Answer.Operations.class)
+                        .operations()
+                        .isEmpty()) {
+            lookup.run();
         }
     }
 

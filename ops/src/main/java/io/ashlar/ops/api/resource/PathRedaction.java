@@ -21,6 +21,10 @@ final class PathRedaction {
     private static final Pattern ANY_PATH =
             Pattern.compile("(?<![^\\s('])(?:/|s3://)(?:\\\\.|[^\\s'(),:;\\\\])++");
 
+    /** The other ways in which the errors of S3 name a bucket, an account or an endpoint. */
+    private static final Pattern ANY_ADDRESS =
+            Pattern.compile("\\b(?:https?://|arn:)[^\\s'\"(),;]++|(?<=bucket ')[^']++");
+
     /** The configured paths. The longest is first, because one may begin with another. */
     private final Map<String, String> placeholders =
             new TreeMap<>(
@@ -54,7 +58,8 @@ final class PathRedaction {
                             "(?<![^\\s('])" + Pattern.quote(known.getKey()) + "(?![\\w-]|\\.\\w)",
                             Matcher.quoteReplacement(known.getValue()));
         }
-        return ANY_PATH.matcher(text).replaceAll("<path>");
+        return ANY_PATH.matcher(ANY_ADDRESS.matcher(text).replaceAll("<address>"))
+                .replaceAll("<path>");
     }
 
     /**

@@ -98,6 +98,7 @@ final class RewriteRoutes {
      */
     private Job end(Call call, BiFunction<RunningJob, VolumeRewrite, JobResult> work) {
         String name = call.volume();
+        JobRunner.requireForNewJob(call, () -> call.cluster().volume(name));
         return jobs.startCopy(
                 call,
                 name,

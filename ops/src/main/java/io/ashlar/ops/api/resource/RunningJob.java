@@ -11,6 +11,7 @@ import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.ops.action.Answers;
 import io.ashlar.ops.action.Progress;
 import io.ashlar.ops.action.RewriteRequest;
+import io.ashlar.ops.api.http.Problem;
 import io.ashlar.ops.api.route.Bodies;
 import io.ashlar.ops.api.route.TokenClient;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 
 /**
  * One attempt at a job. It must renew the job's row to keep working: once it counts as interrupted,
@@ -39,6 +41,11 @@ final class RunningJob implements Progress {
 
     private static final int MAX_WARNING_LENGTH = 400;
     private static final int MAX_ERROR_LENGTH = 4000;
+
+    /** The advice on options of rewrites that only the command line has. */
+    private static final Pattern COMMAND_LINE_ADVICE =
+            Pattern.compile(
+                    "(?<=detach its clients), or add --force|, or add --no-snapshot[^;]*|; if no client is attached, --force does not wait");
 
     private final MetadataClient group;
     private final OperationRow row;
@@ -194,8 +201,12 @@ final class RunningJob implements Progress {
                         ? OperationRow.CANCELLED + ": "
                         : "";
         String text = shown(prefix + message, MAX_ERROR_LENGTH);
-        Answers.retryWhileUnavailable(
-                () -> update(OperationRow.State.FAILED, fraction, text, Optional.of(cause.code())));
+        Answers.retryWhileUnavailable(() ->
+                update(
+                        OperationRow.State.FAILED,
+                        fraction,
+                        text,
+                        Optional.of(Problem.codeOf(cause))));
     }
 
     private Answer.Done update(
@@ -206,7 +217,9 @@ final class RunningJob implements Progress {
     }
 
     private String shown(String message, int length) {
-        String text = redaction.applyAndLog("job " + id(), message);
+        String text =
+                redaction.applyAndLog(
+                        "job " + id(), COMMAND_LINE_ADVICE.matcher(message).replaceAll(""));
         return text.length() <= length ? text : text.substring(0, length) + "...";
     }
 }

@@ -177,6 +177,7 @@ final class SnapshotRoutes {
 
     private Job revert(Call call) {
         SnapshotName name = name(call);
+        JobRunner.requireForNewJob(call, () -> show(call));
         return jobs.startCopy(
                 call,
                 name.volume(),

@@ -312,6 +312,7 @@ final class VolumeRoutes {
 
     private Job flatten(Call call) {
         String name = call.volume();
+        JobRunner.requireForNewJob(call, () -> call.cluster().volume(name));
         return jobs.start(
                 call,
                 name,

@@ -42,4 +42,13 @@ class PathRedactionTest {
         String message = "db/backups/monday is damaged: Input/output error";
         assertEquals(message, redaction.apply(message));
     }
+
+    @Test
+    void hidesBucketsAndEndpoints() {
+        assertEquals(
+                "bucket '<address>' does not exist at <address>; no access to \"<address>\"",
+                new PathRedaction(new ApiSettings(Optional.empty(), Map.of(), Optional.empty()))
+                        .apply(
+                                "bucket 'vault' does not exist at https://s3.example:9000; no access to \"arn:aws:s3:::vault\""));
+    }
 }

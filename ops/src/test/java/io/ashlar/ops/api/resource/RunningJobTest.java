@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.objects.StoreRefusal;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
@@ -18,6 +19,7 @@ import io.ashlar.metadata.model.Role;
 import io.ashlar.ops.action.Answers;
 import io.ashlar.ops.action.Tokens;
 import io.ashlar.ops.api.route.TokenClient;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -136,5 +138,21 @@ class RunningJobTest {
                         .operations()
                         .getFirst(),
                 millis.get());
+    }
+
+    @Test
+    void aStoresRefusalDoesNotInviteARepetition() {
+        start().fail(
+                        new StorageException(
+                                ErrorCode.UNAVAILABLE,
+                                "access is denied",
+                                new StoreRefusal(new IOException("403"))));
+        assertEquals(500, shown().error().orElseThrow().status());
+    }
+
+    @Test
+    void anErrorAdvisesNoOptionThatTheApiLacks() {
+        start().fail(new StorageException(ErrorCode.IN_USE, "detach its clients, or add --force"));
+        assertEquals("detach its clients", shown().error().orElseThrow().detail());
     }
 }
