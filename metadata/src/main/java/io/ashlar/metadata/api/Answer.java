@@ -759,4 +759,13 @@ public sealed interface Answer {
             problems = List.copyOf(problems);
         }
     }
+
+    /** The locations of backup stores. */
+    @Internal
+    record Stores(List<String> locations) implements Answer {
+        /** Copies the list. */
+        public Stores {
+            locations = List.copyOf(locations);
+        }
+    }
 }

@@ -1022,4 +1022,11 @@ public sealed interface Command {
      */
     @Internal
     record CancelOperation(UUID id) implements Command {}
+
+    /**
+     * Keeps tokens other than those of administrators from changing or removing a backup schedule.
+     * Answered with {@code Done}.
+     */
+    @Internal
+    record ProtectJob(long job) implements Command {}
 }

@@ -480,4 +480,11 @@ public sealed interface Query {
      */
     @Internal
     record ListScheduleProblems(String volume) implements Query {}
+
+    /**
+     * Lists the stores to which an administrator's schedules back up the volume of this name. The
+     * answer is {@link Answer.Stores}.
+     */
+    @Internal
+    record ListProtectedStores(String volume) implements Query {}
 }

@@ -225,7 +225,7 @@ public final class Chronicle {
             case Event.RewriteUpdated e -> RewriteClusterEvents.updated(tables, e, atMillis);
             case Event.RewriteEnded e -> RewriteClusterEvents.ended(tables, e, atMillis);
             case Event.RewriteStarted _, Event.SnapshotHeld _, Event.HoldReleased _ -> NOTHING;
-            case Event.CertificatesReported _ -> NOTHING;
+            case Event.CertificatesReported _, Event.JobProtected _ -> NOTHING;
             case Event.DeviceClassSet _ -> NOTHING;
         };
     }

@@ -28,6 +28,7 @@ import io.ashlar.metadata.catalog.query.VolumeLists;
 import io.ashlar.metadata.catalog.rules.CopyBudgetRule;
 import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.catalog.rules.HoldRule;
+import io.ashlar.metadata.catalog.rules.ProtectionRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.RewriteRule;
 import io.ashlar.metadata.catalog.rules.SnapshotGroups;
@@ -104,6 +105,8 @@ public final class Reader {
             case Query.ListScheduleProblems q -> ScheduleProblems.answer(tables, group.view(), q);
             case Query.ShowBalance q -> BalanceStatus.answer(tables, group.view(), q);
             case Query.ListJobs q -> JobLists.answer(tables, group.view(), q);
+            case Query.ListProtectedStores q ->
+                    new Answer.Stores(ProtectionRule.stores(tables, q.volume()));
             case Query.ListDrills q -> DrillLists.answer(tables, q);
             case Query.NextDrill q -> DrillLists.answer(tables, q, group.clockMillis());
             case Query.RunnerHeartbeat q -> JobLists.answer(tables, group.view(), q);

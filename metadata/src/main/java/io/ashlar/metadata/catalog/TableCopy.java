@@ -62,6 +62,8 @@ public final class TableCopy {
         tables.snapshots().scan((_, row) -> to.accept(new TableRow.Snapshot(row)));
         tables.schedules().scan((_, row) -> to.accept(new TableRow.Schedule(row)));
         tables.jobs().scan((_, row) -> to.accept(new TableRow.Job(row)));
+        tables.table(Schema.PROTECTED_JOBS)
+                .scan((job, _) -> to.accept(new TableRow.ProtectedJob(job)));
         tables.table(Schema.SELECTORS).scan((_, row) -> to.accept(new TableRow.Selector(row)));
         tables.table(Schema.SELECTED).scan((_, row) -> to.accept(new TableRow.Selected(row)));
         tables.runners().scan((_, row) -> to.accept(new TableRow.Runner(row)));
@@ -87,6 +89,8 @@ public final class TableCopy {
             case TableRow.Snapshot(var r) -> add("snapshot", tables.snapshots(), r.key(), r);
             case TableRow.Schedule(var r) -> add("schedule", tables.schedules(), r.id(), r);
             case TableRow.Job(var r) -> add("job", tables.jobs(), r.id(), r);
+            case TableRow.ProtectedJob(long job) ->
+                    add("protected job", tables.table(Schema.PROTECTED_JOBS), job, job);
             case TableRow.Selector(var r) ->
                     add("selector", tables.table(Schema.SELECTORS), r.id(), r);
             case TableRow.Selected(var r) ->
@@ -146,6 +150,11 @@ public final class TableCopy {
                                                 + volume
                                                 + " is missing, or is not published to its rewrite"));
         tables.table(Schema.DRILLS).scan((_, drill) -> check(tables, drill));
+        tables.table(Schema.PROTECTED_JOBS)
+                .scan((job, _) ->
+                        check(
+                                tables.jobs().get(job).isPresent(),
+                                () -> "protected job " + job + " is missing"));
         completeSelectors(tables, next);
         checkFormerNames(tables);
         Indexes.rebuild(tables);

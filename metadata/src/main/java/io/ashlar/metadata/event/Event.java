@@ -1132,4 +1132,13 @@ public sealed interface Event {
             return Feature.CANCELLATION.peerLevel();
         }
     }
+
+    /** A backup job was protected from tenants. Precondition: it exists. */
+    @Internal
+    record JobProtected(long job) implements Event {
+        @Override
+        public int level() {
+            return Feature.PROTECTED_SCHEDULES.peerLevel();
+        }
+    }
 }

@@ -72,7 +72,9 @@ public enum Feature {
     /** Reports of the paths that NVMe hosts have connected. */
     HOST_PATHS(1, 7),
     /** Cancellation of the jobs of the API. */
-    CANCELLATION(12, 0);
+    CANCELLATION(12, 0),
+    /** Backup schedules that only an administrator may change. */
+    PROTECTED_SCHEDULES(12, 0);
 
     private final int peerLevel;
     private final int serverLevel;

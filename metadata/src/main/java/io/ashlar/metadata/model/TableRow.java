@@ -66,4 +66,8 @@ public sealed interface TableRow {
      * @param made the id of the volume, or of the first snapshot, that the request created
      */
     record Request(UUID request, VolumeId made) implements TableRow {}
+
+    /** A row of the table of protected jobs. */
+    @Internal
+    record ProtectedJob(long job) implements TableRow {}
 }

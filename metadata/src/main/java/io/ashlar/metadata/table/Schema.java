@@ -445,6 +445,14 @@ public final class Schema {
                     message(DrillRow.class),
                     StorageFormat.SELECTORS_DRILLS_AND_AUTHENTICATION);
 
+    /** The ids of the backup schedules that only an administrator may change. */
+    public static final TableSpec<Long, Long> PROTECTED_JOBS =
+            declare(
+                    "protected_jobs",
+                    KeyFormat.NUMBER,
+                    KeyFormat.NUMBER.layout(),
+                    StorageFormat.PROTECTION_AND_SNAPSHOT_LABELS);
+
     private Schema() {}
 
     /** Returns all tables. */

@@ -30,7 +30,9 @@ public enum StorageFormat {
      * Restore drills or schedules by label, which earlier releases would not run, or publications
      * that require authentication.
      */
-    SELECTORS_DRILLS_AND_AUTHENTICATION(7);
+    SELECTORS_DRILLS_AND_AUTHENTICATION(7),
+    /** Protected backup schedules or labels of snapshots, which earlier releases would ignore. */
+    PROTECTION_AND_SNAPSHOT_LABELS(8);
 
     private final int number;
 

@@ -206,6 +206,7 @@ final class PairCommands {
                 new Command.SetJob(
                         List.of("db"), new Recurrence(new Period(7200), 0), PairCluster.TASK, now),
                 new Command.RemoveJob(job),
+                new Command.ProtectJob(job),
                 new Command.RequestJob(job, epoch),
                 new Command.StartJob(job, epoch, PairCluster.RUNNER, now),
                 new Command.EndJob(job, epoch, false, "the store is gone"),

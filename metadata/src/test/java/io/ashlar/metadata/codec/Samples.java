@@ -568,7 +568,8 @@ public final class Samples {
                                                         ASSIGNMENT, Optional.empty())))),
                         301),
                 new Event.OperationCancelled(
-                        new OperationAttempt(new UUID(5, 6), 2), 1_800_000_000_000L));
+                        new OperationAttempt(new UUID(5, 6), 2), 1_800_000_000_000L),
+                new Event.JobProtected(77));
     }
 
     static List<Command> commands() {
@@ -715,7 +716,8 @@ public final class Samples {
                 new Command.PublishToHost("db", "nqn.host", true, true, true),
                 new Command.ForceDrainServer(SERVER),
                 new Command.ForceRemoveServer(SERVER),
-                new Command.CancelOperation(new UUID(5, 6)));
+                new Command.CancelOperation(new UUID(5, 6)),
+                new Command.ProtectJob(77));
     }
 
     private static final ServerReport REPORT =
@@ -875,7 +877,8 @@ public final class Samples {
                                 true)),
                 new Ask.Of(new Query.ListHostPaths(VOLUME)),
                 new Ask.Of(new Query.ShowServerPaths(SERVER)),
-                new Ask.Of(new Query.ListUnusedLeases(SERVER)));
+                new Ask.Of(new Query.ListUnusedLeases(SERVER)),
+                new Ask.Of(new Query.ListProtectedStores("db")));
     }
 
     static List<Reply> replies() {
@@ -1305,7 +1308,10 @@ public final class Samples {
                                                                 true,
                                                                 true)))))),
                 new Reply.Answered(
-                        new Answer.ServerPaths(true, List.of("no path"), List.of(SERVER))));
+                        new Answer.ServerPaths(true, List.of("no path"), List.of(SERVER))),
+                new Reply.Answered(new Answer.Stores(List.of("/store"))),
+                new Reply.Answered(
+                        new Answer.TablePart(List.of(new TableRow.ProtectedJob(77)), true)));
     }
 
     /** Puts one row into every table. */
@@ -1333,6 +1339,7 @@ public final class Samples {
         tables.jobs().put(JOB.id(), JOB);
         tables.table(Schema.SELECTORS).put(SELECTOR.id(), SELECTOR);
         tables.table(Schema.SELECTED).put(VOLUME, SELECTED);
+        tables.table(Schema.PROTECTED_JOBS).put(77L, 77L);
         tables.table(Schema.SELECTOR_QUEUE).put(VOLUME, 2L);
         tables.table(Schema.SELECTOR_PROGRESS).put("scan", 301L);
         tables.table(Schema.VOLUME_SCHEDULES).put(new VolumeSchedule(VOLUME, 322), 322L);

@@ -9,6 +9,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
@@ -35,11 +36,18 @@ public final class ScheduledBackups {
         this.metadata = metadata;
     }
 
+    /**
+     * Creates or changes a schedule.
+     *
+     * @param protect whether only an administrator may change it from now on. That is not recorded
+     *     while a metadata peer runs an earlier version
+     */
     public DrillsReport<ScheduledBackupsReport> set(
             List<String> volumes,
             Recurrence recurrence,
             BackupTask task,
-            Optional<Period> drillEvery) {
+            Optional<Period> drillEvery,
+            boolean protect) {
         Command command =
                 new Command.SetJob(volumes, recurrence, task, System.currentTimeMillis())
                         .withDrills(drillEvery);
@@ -54,7 +62,15 @@ public final class ScheduledBackups {
             LockSupport.parkNanos(backoff.next().toNanos());
             answer = metadata.submit(command);
         }
-        return report(accept(answer).jobs().subList(0, 1));
+        JobRow job = accept(answer).jobs().getFirst();
+        if (protect) {
+            var _ =
+                    Rejections.ifSupported(() ->
+                            Answers.expect(
+                                    metadata.submit(new Command.ProtectJob(job.id())),
+                                    Answer.Done.class));
+        }
+        return report(List.of(job));
     }
 
     /** Lists the schedules that include one of these volumes. */

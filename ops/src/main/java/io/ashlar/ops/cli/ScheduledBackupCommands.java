@@ -106,7 +106,13 @@ final class ScheduledBackupCommands {
                 session.print(
                         use(
                                 session,
-                                all -> all.set(target.volumes(), recurrence, task, drillEvery)));
+                                all ->
+                                        all.set(
+                                                target.volumes(),
+                                                recurrence,
+                                                task,
+                                                drillEvery,
+                                                true)));
                 return;
             }
             session.print(

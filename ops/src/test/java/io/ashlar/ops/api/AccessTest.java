@@ -348,4 +348,24 @@ class AccessTest {
         assertTrue(status == 401 || status == 403, "status " + status);
         assertEquals(List.of(), api.cluster.volumes());
     }
+
+    @Test
+    void aTenantCannotEndAnAdministratorsBackups() {
+        api.createWithSnapshot("a-1");
+        String set = "POST /v1/backup-schedules {'volumes':['a-1'],'period':'1h','store':'main'}";
+        String remove =
+                "DELETE /v1/backup-schedules/"
+                        + api.admin.withKey("k").send(set).expect(201).get("id");
+        String backup = "DELETE /v1/backup-stores/main/volumes/a-1/backups/2026-12-29T08-30-17Z";
+
+        for (String request :
+                List.of(set, set.replace("}", ",'drillPeriod':'7d'}"), remove, backup)) {
+            tenant.send(request).expectProblem(403, "DENIED", "administrator");
+        }
+        tenant.await(tenant.send(backup + "-e4c571b0").expect(202));
+
+        api.admin.send(remove).expect(204);
+        tenant.send("DELETE /v1/backup-schedules/" + tenant.send(set).expect(201).get("id"))
+                .expect(204);
+    }
 }

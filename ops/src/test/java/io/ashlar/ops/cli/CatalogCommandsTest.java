@@ -44,7 +44,7 @@ class CatalogCommandsTest {
             backup restore: StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot CreateVolume DeleteVolume
             backup drill: RequestDrill
             backup run: RequestJob
-            backup schedule: SetJob SetDrilledJob
+            backup schedule: SetJob SetDrilledJob ProtectJob
             backup unschedule: RemoveJob
             rewrite abandon: StartRewrite EndRewrite
             rewrite finish: StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot

@@ -54,6 +54,7 @@ public final class EventApplier {
             case Event.DrillVolumeCreated e -> DrillChanges.volumeCreated(tables, e);
             case Event.DrillVolumeDeleted e -> DrillChanges.volumeDeleted(tables, e);
             case Event.DrillEnded e -> DrillChanges.ended(tables, e);
+            case Event.JobProtected e -> JobChanges.protect(tables, e);
             case Event.JobRemoved e -> JobChanges.removed(tables, e);
             case Event.JobRequested e -> JobChanges.requested(tables, e);
             case Event.JobStarted e -> JobChanges.started(tables, e);

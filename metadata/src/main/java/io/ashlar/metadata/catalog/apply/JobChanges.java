@@ -15,6 +15,7 @@ import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import java.util.List;
 import java.util.Optional;
@@ -79,6 +80,12 @@ final class JobChanges {
 
     static ApplyResult removed(Tables tables, Event.JobRemoved e) {
         return change(tables.jobs().get(e.job()), job -> remove(tables, job));
+    }
+
+    static ApplyResult protect(Tables tables, Event.JobProtected e) {
+        return change(
+                tables.jobs().get(e.job()),
+                job -> tables.table(Schema.PROTECTED_JOBS).put(job.id(), job.id()));
     }
 
     static ApplyResult requested(Tables tables, Event.JobRequested e) {
@@ -195,6 +202,7 @@ final class JobChanges {
     static void remove(Tables tables, JobRow job) {
         release(tables, job);
         DrillChanges.forget(tables, job.id());
+        tables.table(Schema.PROTECTED_JOBS).remove(job.id());
         tables.jobs().remove(job.id());
     }
 

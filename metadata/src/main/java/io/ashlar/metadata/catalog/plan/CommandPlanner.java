@@ -83,6 +83,7 @@ public final class CommandPlanner {
             case Command.CreateDrillVolume c -> DrillPlans.createVolume(tables, leader, c);
             case Command.DeleteDrillVolume c -> DrillPlans.deleteVolume(tables, c);
             case Command.EndDrill c -> DrillPlans.end(tables, leader, c);
+            case Command.ProtectJob c -> JobPlans.protect(tables, c);
             case Command.RemoveJob c -> JobPlans.remove(tables, c);
             case Command.RequestJob c -> JobPlans.request(tables, c);
             case Command.StartJob c -> JobPlans.start(tables, leader, c);

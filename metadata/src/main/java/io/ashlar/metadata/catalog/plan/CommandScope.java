@@ -159,6 +159,7 @@ record CommandScope(Role role, List<String> names, String text) {
             case Command.SetSelector c -> admin("selector " + Labels.text(c.labels()) + " was set");
             case Command.RemoveSelector c -> admin("selector " + c.id() + " was removed");
             case Command.ApplySelectors() -> admin("");
+            case Command.ProtectJob _ -> admin("");
             case Command.DrainServer c -> admin(c.server() + drain(c.draining()));
             case Command.ForceDrainServer c -> admin(c.server() + drain(true));
             case Command.DrainDevice c ->

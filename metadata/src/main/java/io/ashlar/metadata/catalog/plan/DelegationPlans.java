@@ -8,6 +8,7 @@ import io.ashlar.metadata.catalog.plan.Decision.Answered;
 import io.ashlar.metadata.catalog.plan.Decision.Proposed;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.OperationRule;
+import io.ashlar.metadata.catalog.rules.ProtectionRule;
 import io.ashlar.metadata.catalog.rules.QuotaRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.RequestResults;
@@ -81,6 +82,7 @@ final class DelegationPlans {
         if (request.command() instanceof Command.CancelOperation c) {
             OperationPlans.checkMayCancel(tables, token, c);
         }
+        ProtectionRule.check(tables, token, request.command());
         SelectorPlans.checkKeepsBackups(tables, token, request.command());
         Decision inner =
                 switch (request.command()) {

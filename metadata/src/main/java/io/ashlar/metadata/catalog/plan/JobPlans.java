@@ -10,6 +10,7 @@ import io.ashlar.metadata.catalog.plan.Decision.Proposed;
 import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.catalog.rules.JobRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.ProtectionRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.ScheduleCounts;
 import io.ashlar.metadata.catalog.rules.SelectorRule;
@@ -145,6 +146,12 @@ final class JobPlans {
         return tables.jobs().get(c.job()).isEmpty()
                 ? DONE
                 : new Proposed(new Event.JobRemoved(c.job()));
+    }
+
+    static Decision protect(TablesView tables, Command.ProtectJob c) {
+        return ProtectionRule.isProtected(tables, job(tables, c.job()).id())
+                ? DONE
+                : new Proposed(new Event.JobProtected(c.job()));
     }
 
     static Decision request(TablesView tables, Command.RequestJob c) {

@@ -9,6 +9,9 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
+import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.ops.action.BackupChecks;
 import io.ashlar.ops.action.BackupCreation;
@@ -27,6 +30,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The routes that make, list, verify, restore and delete backups in the configured stores. */
@@ -37,6 +41,7 @@ final class BackupRoutes {
 
     private static final String ALL = "/v1/backup-stores/{store}/volumes/{volume}/backups";
     private static final String ONE = ALL + "/{backup}";
+    private static final Pattern NAMED_BY_JOB = Pattern.compile("[\\d-]+T[\\d-]+Z-[0-9a-f]{8}");
 
     record BackupStore(String name) {}
 
@@ -255,8 +260,30 @@ final class BackupRoutes {
                 });
     }
 
+    /** A store records no owners, but only a job of the API gives a backup such a name. */
+    private void checkMayDelete(Call call, SnapshotName name) {
+        if (call.token().role() == Role.ADMIN || NAMED_BY_JOB.matcher(name.snapshot()).matches()) {
+            return;
+        }
+        List<String> stores =
+                Rejections.ifSupported(() ->
+                                call.cluster()
+                                        .ask(
+                                                new Query.ListProtectedStores(name.volume()),
+                                                Answer.Stores.class)
+                                        .locations())
+                        .orElse(List.of());
+        if (stores.contains(store(call).location())) {
+            throw new StorageException(
+                    ErrorCode.DENIED,
+                    "an administrator has scheduled the backups of volume '%s' to this store, so only an administrator may delete them"
+                            .formatted(name.volume()));
+        }
+    }
+
     private Job delete(Call call) {
         SnapshotName name = name(call);
+        checkMayDelete(call, name);
         return start(
                 call,
                 name.volume(),

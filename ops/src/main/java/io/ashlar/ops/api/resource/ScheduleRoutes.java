@@ -289,7 +289,8 @@ final class ScheduleRoutes {
                                 volumes,
                                 recurrence,
                                 task,
-                                wanted.drillPeriod.map(ScheduleRoutes::period)));
+                                wanted.drillPeriod.map(ScheduleRoutes::period),
+                                call.token().role() == Role.ADMIN));
     }
 
     private BackupSchedule first(DrillsReport<ScheduledBackupsReport> report) {

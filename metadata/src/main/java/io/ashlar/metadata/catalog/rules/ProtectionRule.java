@@ -1,0 +1,55 @@
+package io.ashlar.metadata.catalog.rules;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.Role;
+import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.metadata.table.Schema;
+import io.ashlar.metadata.table.TablesView;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Decides which backup schedules, and which backups, belong to an administrator. */
+public final class ProtectionRule {
+    private ProtectionRule() {}
+
+    public static boolean isProtected(TablesView tables, long job) {
+        return tables.table(Schema.PROTECTED_JOBS).get(job).isPresent();
+    }
+
+    /** Returns the stores of a volume's protected schedules, and of those from selectors. */
+    public static List<String> stores(TablesView tables, String volume) {
+        return jobs(tables, volume)
+                .filter(job -> isProtected(tables, job.id()) || SelectorRule.isDerived(tables, job))
+                .map(job -> job.task().store())
+                .toList();
+    }
+
+    /** Refuses a command with which a tenant would change or remove a protected schedule. */
+    public static void check(TablesView tables, TokenRow token, Command command) {
+        if (token.role() != Role.ADMIN
+                && changedBy(tables, command).anyMatch(job -> isProtected(tables, job))) {
+            throw new Refusal(
+                    ErrorCode.DENIED,
+                    "an administrator has set this backup schedule, so only an administrator may change or remove it");
+        }
+    }
+
+    private static Stream<Long> changedBy(TablesView tables, Command command) {
+        return switch (command) {
+            case Command.RemoveJob c -> Stream.of(c.job());
+            case Command.SetDrilledJob c -> changedBy(tables, c.job());
+            case Command.SetJob c ->
+                    c.volumes().stream()
+                            .flatMap(volume -> jobs(tables, volume))
+                            .filter(job -> job.task().store().equals(c.task().store()))
+                            .map(JobRow::id);
+            default -> Stream.empty();
+        };
+    }
+
+    private static Stream<JobRow> jobs(TablesView tables, String volume) {
+        return VolumeSchedules.jobs(tables, tables.names().get(volume).stream().toList()).stream();
+    }
+}
