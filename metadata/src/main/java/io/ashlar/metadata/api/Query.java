@@ -487,4 +487,11 @@ public sealed interface Query {
      */
     @Internal
     record ListProtectedStores(String volume) implements Query {}
+
+    /**
+     * Reads the important cluster events that {@link ReadNews} no longer returns. The answer is
+     * {@link Answer.News}, whose numbers have gaps.
+     */
+    @Internal
+    record ReadOlderNews() implements Query {}
 }

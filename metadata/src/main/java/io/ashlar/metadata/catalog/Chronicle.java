@@ -116,7 +116,9 @@ public final class Chronicle {
         long first = range.first();
         long bytes = range.bytes() + numbered.bytes();
         while (numbered.number() - first >= MOST_ROWS || bytes > MOST_BYTES) {
-            bytes -= tables.news().get(first).orElseThrow().bytes();
+            NewsRow oldest = tables.news().get(first).orElseThrow();
+            OlderClusterEvents.keepIfImportant(tables, oldest);
+            bytes -= oldest.bytes();
             tables.news().remove(first);
             first++;
         }

@@ -132,6 +132,7 @@ public final class Reader {
                     new Answer.Volumes(CoordinatorWork.replanned(tables, server));
             case Query.ListUnusedLeases(ServerId server) ->
                     new Answer.Volumes(CoordinatorWork.withUnusedLeases(tables, server));
+            case Query.ReadOlderNews() -> OlderClusterEvents.answer(tables);
             case Query.ReadNews q -> news(tables, q);
             case Query.CopyTables _ -> {
                 List<TableRow> rows = new ArrayList<>();

@@ -453,6 +453,18 @@ public final class Schema {
                     KeyFormat.NUMBER.layout(),
                     StorageFormat.PROTECTION_AND_SNAPSHOT_LABELS);
 
+    /** A ring of the important cluster events that {@link #NEWS} has dropped, by slot. */
+    public static final TableSpec<Long, NewsRow> OLDER_NEWS =
+            declare("older_news", KeyFormat.NUMBER, message(NewsRow.class), StorageFormat.ORIGINAL);
+
+    /** Has one row: the next slot of {@link #OLDER_NEWS}. */
+    public static final TableSpec<String, Long> OLDER_NEWS_SLOT =
+            declare(
+                    "older_news_slot",
+                    KeyFormat.TEXT,
+                    KeyFormat.NUMBER.layout(),
+                    StorageFormat.ORIGINAL);
+
     private Schema() {}
 
     /** Returns all tables. */

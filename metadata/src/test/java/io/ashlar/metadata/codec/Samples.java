@@ -878,7 +878,8 @@ public final class Samples {
                 new Ask.Of(new Query.ListHostPaths(VOLUME)),
                 new Ask.Of(new Query.ShowServerPaths(SERVER)),
                 new Ask.Of(new Query.ListUnusedLeases(SERVER)),
-                new Ask.Of(new Query.ListProtectedStores("db")));
+                new Ask.Of(new Query.ListProtectedStores("db")),
+                new Ask.Of(new Query.ReadOlderNews()));
     }
 
     static List<Reply> replies() {
@@ -1340,6 +1341,9 @@ public final class Samples {
         tables.table(Schema.SELECTORS).put(SELECTOR.id(), SELECTOR);
         tables.table(Schema.SELECTED).put(VOLUME, SELECTED);
         tables.table(Schema.PROTECTED_JOBS).put(77L, 77L);
+        tables.table(Schema.OLDER_NEWS)
+                .put(0L, new NewsRow(1, 2, NewsKind.SERVER_GONE, "", "a", "", 0, ""));
+        tables.table(Schema.OLDER_NEWS_SLOT).put("next", 1L);
         tables.table(Schema.SELECTOR_QUEUE).put(VOLUME, 2L);
         tables.table(Schema.SELECTOR_PROGRESS).put("scan", 301L);
         tables.table(Schema.VOLUME_SCHEDULES).put(new VolumeSchedule(VOLUME, 322), 322L);

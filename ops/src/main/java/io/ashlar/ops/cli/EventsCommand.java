@@ -4,10 +4,9 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.VolumeReference;
-import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.action.EventHistory;
 import io.ashlar.ops.cli.session.OutputFormat;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.report.EventsReport;
@@ -99,8 +98,7 @@ final class EventsCommand implements Runnable {
     private long read(MetadataClient metadata, long from, List<NewsRow> rows) {
         long next = from;
         while (true) {
-            Answer.News page =
-                    Answers.expect(metadata.ask(new Query.ReadNews(next, PAGE)), Answer.News.class);
+            Answer.News page = EventHistory.read(metadata, next, PAGE);
             page.rows().stream().filter(this::isWanted).forEach(rows::add);
             if (page.rows().size() < PAGE) {
                 return page.next();

@@ -7,10 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Chronicle;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
+import io.ashlar.ops.action.Answers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -20,6 +23,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -344,5 +348,27 @@ class RequestsTest {
         api.admin
                 .send("POST /v1/volumes/db/publications {'node':'a\\nb'}")
                 .expectProblem(400, "INVALID", "control characters");
+    }
+
+    @Test
+    void aBusyTenantDoesNotEraseTheHistoryOfServers() {
+        List<String> before = api.admin.list("/v1/events", "message");
+        long token =
+                Answers.expect(api.cluster.ask(new Query.ListTokens()), Answer.Tokens.class)
+                        .tokens()
+                        .getFirst()
+                        .id();
+        for (int i = 0; i < Chronicle.MOST_ROWS + 5; i++) {
+            api.cluster.submit(
+                    new Command.OnBehalf(
+                            token,
+                            Optional.empty(),
+                            Optional.empty(),
+                            new Command.RecordRequest("a-1", "busy")));
+        }
+
+        List<String> after = api.admin.list("/v1/events?limit=500", "message");
+        assertEquals(before, after.subList(0, before.size()));
+        assertEquals(before.size() + Chronicle.MOST_ROWS, after.size());
     }
 }

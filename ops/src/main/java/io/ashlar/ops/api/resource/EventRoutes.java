@@ -5,7 +5,7 @@ import static io.ashlar.ops.api.route.Access.READ;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Query;
+import io.ashlar.ops.action.EventHistory;
 import io.ashlar.ops.api.http.Responder;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Page;
@@ -50,10 +50,6 @@ final class EventRoutes {
                         .streams(EventRoutes::open));
     }
 
-    private static Answer.News read(Call call, long from, int count) {
-        return call.cluster().ask(new Query.ReadNews(from, count), Answer.News.class);
-    }
-
     private static Function<Answer.News, List<Event>> selection(Call call) {
         Optional<String> volume = call.text(VOLUME).map(call::volume);
         return news ->
@@ -77,7 +73,7 @@ final class EventRoutes {
     private static Page<Event> list(Call call, int count) {
         Paging paging = call.paging();
         Function<Answer.News, List<Event>> selection = selection(call);
-        Answer.News news = read(call, paging.afterNumber() + 1, count);
+        Answer.News news = EventHistory.read(call.cluster(), paging.afterNumber() + 1, count);
         Page<Event> page = paging.of(selection.apply(news), event -> Paging.key(event.number()));
         return page.next().isEmpty() && news.rows().size() == count
                 ? Paging.page(page.items(), Paging.key(news.rows().getLast().number()))
