@@ -371,4 +371,13 @@ class RequestsTest {
         assertEquals(before, after.subList(0, before.size()));
         assertEquals(before.size() + Chronicle.MOST_ROWS, after.size());
     }
+
+    @Test
+    void aStreamThatResumesDuringAnOutageEndsWithoutAnErrorStatus() {
+        api.cluster.failNext(Query.ReadNews.class);
+        HttpResponse<Stream<String>> response =
+                api.admin.with("Last-Event-ID", "1").stream("/v1/events/stream");
+        response.body().close();
+        assertEquals(200, response.statusCode());
+    }
 }

@@ -16,7 +16,8 @@ import java.util.function.Function;
 
 /**
  * Sends the cluster's events to one client, as server-sent events. The client always has an id from
- * which to resume, and is told of any gap. The request's thread runs it.
+ * which to resume, and is told if the event log has dropped its next event. The request's thread
+ * runs it.
  */
 final class EventStream {
 
@@ -35,10 +36,10 @@ final class EventStream {
     /** The number of the last event that was sent or filtered out; 0 starts at the oldest. */
     private long position;
 
-    /** The events to send next. */
-    private Answer.News unsent;
-
-    /** Reads the first events, so that a failure still gets an HTTP status. */
+    /**
+     * A stream that resumes reads nothing yet: EventSource does not reconnect after an error
+     * status.
+     */
     EventStream(
             Call call,
             Function<Answer.News, List<Event>> selection,
@@ -47,10 +48,11 @@ final class EventStream {
         this.volume = volume;
         this.call = call;
         this.selection = selection;
-        long newest = read(-1).next() - 1;
-        position = after.orElse(newest);
-        // A number beyond the newest is from an event log that has been replaced.
-        unsent = read(Math.min(position, newest) + 1);
+        position = after.orElseGet(this::newest);
+    }
+
+    private long newest() {
+        return read(-1).next() - 1;
     }
 
     private Answer.News read(long from) {
@@ -59,9 +61,11 @@ final class EventStream {
 
     /** Sends events until the client leaves or its token ends. */
     void follow(Responder out) {
+        // A number beyond the newest is from an event log that has been replaced.
+        Answer.News unsent = read(Math.min(position, newest()) + 1);
         for (int polls = 0; call.isTokenValid(); polls++) {
             StringBuilder text = new StringBuilder();
-            gap().ifPresent(event -> text.append(encode(event)));
+            gap(unsent).ifPresent(event -> text.append(encode(event)));
             selection.apply(unsent).forEach(event -> text.append(encode(event)));
             position = unsent.next() - 1;
             if (text.isEmpty() && polls % POLLS_PER_POSITION == 0) {
@@ -78,7 +82,7 @@ final class EventStream {
     }
 
     /** Returns an event that reports a gap, if the unsent events do not follow the position. */
-    private Optional<Event> gap() {
+    private Optional<Event> gap(Answer.News unsent) {
         long previous = unsent.next() - unsent.rows().size() - 1;
         if (position == 0 || position == previous) {
             return Optional.empty();
