@@ -11,7 +11,10 @@ public final class ObjectNames {
     public static final String FORM =
             "1 to 127 letters, digits, '.', '_' or '-', beginning with a letter or digit";
 
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,126}");
+    /** The form as a regular expression. */
+    public static final String PATTERN = "^[A-Za-z0-9][A-Za-z0-9._-]{0,126}$";
+
+    private static final Pattern NAME = Pattern.compile(PATTERN);
 
     private ObjectNames() {}
 

@@ -29,7 +29,12 @@ public record EventsReport(List<Event> events) implements Report {
      * @param message a human-readable description
      */
     public record Event(
-            long number, String at, String kind, String volume, String server, String message)
+            long number,
+            @TextForm(time = true) String at,
+            String kind,
+            String volume,
+            String server,
+            String message)
             implements Report {
 
         /** Converts a stored event. */

@@ -33,9 +33,9 @@ public record SnapshotsReport(List<Snapshot> snapshots) implements Report {
             String name,
             long id,
             long size,
-            String at,
+            @TextForm(time = true) String at,
             long age,
-            String state,
+            @TextForm(values = {"planned", "taken"}) String state,
             long group,
             long schedule) {
 

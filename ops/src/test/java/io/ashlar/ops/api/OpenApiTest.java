@@ -91,6 +91,18 @@ class OpenApiTest {
             List<String> required =
                     schema.getValue().path("required").valueStream().map(JsonNode::asText).toList();
             for (var field : schema.getValue().get("properties").properties()) {
+                for (String form : List.of("enum", "format", "pattern")) {
+                    if (type(field.getValue()).equals("string") && field.getValue().has(form)) {
+                        facts.add(
+                                schema.getKey()
+                                        + "."
+                                        + field.getKey()
+                                        + " "
+                                        + form
+                                        + " "
+                                        + field.getValue().get(form));
+                    }
+                }
                 facts.add(
                         schema.getKey()
                                 + "."
@@ -119,6 +131,7 @@ class OpenApiTest {
             case "" -> schema.path("$ref").asText("-").replaceFirst(".*/", "");
             case "array" -> "[" + type(schema.get("items")) + "]";
             case "object" -> "{" + type(schema.get("additionalProperties")) + "}";
+            case "string" -> "string"; // its form is a fact of its own
             case String scalar -> schema.path("format").asText(scalar);
         };
     }

@@ -25,6 +25,7 @@ import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.Hold;
 import io.ashlar.ops.backup.SharedStores;
+import io.ashlar.ops.report.TextForm;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -48,7 +49,8 @@ final class BackupRoutes {
     record BackupHold(
             String id,
             @JsonPropertyDescription("What needs the backup, such as a restore.") String owner,
-            @JsonPropertyDescription("When the hold was stored.") String since,
+            @JsonPropertyDescription("When the hold was stored.") @TextForm(time = true)
+                    String since,
             @JsonPropertyDescription("Whether the owner still sends heartbeats.") boolean active) {
 
         static List<BackupHold> on(String backup, List<Hold> holds) {
@@ -69,7 +71,8 @@ final class BackupRoutes {
             @JsonPropertyDescription(
                             "Whether its description cannot be read. It then has only a name and holds.")
                     boolean damaged,
-            @JsonPropertyDescription("The time of its snapshot.") Optional<String> at,
+            @JsonPropertyDescription("The time of its snapshot.") @TextForm(time = true)
+                    Optional<String> at,
             @JsonPropertyDescription("The size of the volume.") Optional<Long> size,
             @JsonPropertyDescription("The bytes that are not zeros.") Optional<Long> data,
             @JsonPropertyDescription(
@@ -109,7 +112,7 @@ final class BackupRoutes {
                     Optional<Boolean> full) {}
 
     record Restore(
-            @JsonPropertyDescription("The volume to write.") String to,
+            @JsonPropertyDescription("The volume to write.") @TextForm(name = true) String to,
             @JsonPropertyDescription(
                             "Replaces the content of an existing volume, which is kept in a snapshot.")
                     Optional<Boolean> overwrite,

@@ -25,6 +25,7 @@ import io.ashlar.ops.explain.BalanceSummary;
 import io.ashlar.ops.explain.Conditions;
 import io.ashlar.ops.report.OutagesReport;
 import io.ashlar.ops.report.StatusReport;
+import io.ashlar.ops.report.TextForm;
 import io.ashlar.ops.report.Warning;
 import java.time.Instant;
 import java.util.List;
@@ -68,10 +69,12 @@ final class ClusterRoutes {
 
     record Token(
             String name,
-            @JsonPropertyDescription("`viewer`, `volumes` or `admin`.") String role,
+            @JsonPropertyDescription("`viewer`, `volumes` or `admin`.")
+                    @TextForm(values = {"viewer", "volumes", "admin"})
+                    String role,
             @JsonPropertyDescription("The token sees only volumes whose names start with this.")
                     String prefix,
-            String expires,
+            @TextForm(time = true) String expires,
             @JsonPropertyDescription("The limit on the total size of those volumes.")
                     Optional<Long> quotaBytes,
             @JsonPropertyDescription("The limit on their number.") Optional<Long> quotaVolumes,

@@ -6,6 +6,7 @@ import io.ashlar.ops.api.http.Problem;
 import io.ashlar.ops.api.route.Bodies;
 import io.ashlar.ops.api.route.Located;
 import io.ashlar.ops.report.ApiJobsReport;
+import io.ashlar.ops.report.TextForm;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -17,17 +18,19 @@ record Job(
         @JsonPropertyDescription(
                         "`running`, `succeeded`, `failed`, or `interrupted` if its API instance has not reported for 30 s."
                                 + " Repeating the request with its Idempotency-Key starts a failed or interrupted job again.")
+                @TextForm(values = {"running", "succeeded", "failed", "interrupted"})
                 String state,
         @JsonPropertyDescription(
                         "From 0 to 1, if the job can tell; otherwise 0 until it has succeeded.")
                 double progress,
         long attempt,
-        String createdAt,
-        String updatedAt,
+        @TextForm(time = true) String createdAt,
+        @TextForm(time = true) String updatedAt,
         Optional<JobResult> result,
         Optional<Problem> error,
         @JsonPropertyDescription(
                         "While it runs: `queued` until its turn, `working`, or `cancelling`.")
+                @TextForm(values = {"queued", "working", "cancelling"})
                 Optional<String> phase,
         @JsonPropertyDescription(
                         "Present, and true, if it is stopping or has stopped because it was cancelled.")

@@ -20,6 +20,7 @@ import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.report.RevertReport;
 import io.ashlar.ops.report.RewritesReport;
+import io.ashlar.ops.report.TextForm;
 import io.ashlar.ops.report.TransferReport;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -36,7 +37,9 @@ final class RewriteRoutes {
     record Rewrite(
             @JsonPropertyDescription("`revert`, `restore` or `import`.") String kind,
             String description,
-            @JsonPropertyDescription("`running`, `undoing` or `interrupted`.") String state,
+            @JsonPropertyDescription("`running`, `undoing` or `interrupted`.")
+                    @TextForm(values = {"running", "undoing", "interrupted"})
+                    String state,
             @JsonPropertyDescription("The snapshot that keeps the volume's previous content.")
                     Optional<String> keptSnapshot,
             @JsonPropertyDescription("Whether there is a way back.") boolean undoable) {}

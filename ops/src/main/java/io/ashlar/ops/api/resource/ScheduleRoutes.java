@@ -28,6 +28,7 @@ import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.report.DrillsReport;
 import io.ashlar.ops.report.ScheduledBackupsReport;
 import io.ashlar.ops.report.SchedulesReport;
+import io.ashlar.ops.report.TextForm;
 import java.time.Instant;
 import java.time.LocalTime;
 import java.util.Collections;
@@ -63,7 +64,7 @@ final class ScheduleRoutes {
             @JsonPropertyDescription(PERIOD) String period,
             @JsonPropertyDescription(AT) String at,
             int keep,
-            @JsonPropertyDescription(NEXT) String next,
+            @JsonPropertyDescription(NEXT) @TextForm(time = true) String next,
             @JsonPropertyDescription(FAILURE) Optional<String> failure) {
 
         static SnapshotSchedule of(SchedulesReport.Schedule row) {
@@ -129,10 +130,11 @@ final class ScheduleRoutes {
             @JsonPropertyDescription(AT) String at,
             Retention keep,
             @JsonPropertyDescription("`idle`, `waiting`, `running` or `retrying`.") String state,
-            @JsonPropertyDescription("The time of the last good backup.") Optional<String> lastGood,
+            @JsonPropertyDescription("The time of the last good backup.") @TextForm(time = true)
+                    Optional<String> lastGood,
             @JsonPropertyDescription("Whether no run has succeeded for two periods.")
                     boolean overdue,
-            @JsonPropertyDescription(NEXT) String next,
+            @JsonPropertyDescription(NEXT) @TextForm(time = true) String next,
             @JsonPropertyDescription(FAILURE) Optional<String> failure,
             @JsonPropertyDescription("Absent if no restore drill was scheduled or requested.")
                     Optional<Drill> drill) {}
@@ -143,6 +145,7 @@ final class ScheduleRoutes {
                     Optional<String> period,
             @JsonPropertyDescription("`idle`, `waiting`, `running` or `failed`.") String state,
             @JsonPropertyDescription("The time when the last successful drill began.")
+                    @TextForm(time = true)
                     Optional<String> lastGood,
             @JsonPropertyDescription("Whether no drill has succeeded for two periods.")
                     boolean overdue,

@@ -22,6 +22,7 @@ import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.report.RevertReport;
 import io.ashlar.ops.report.SnapshotsReport;
 import io.ashlar.ops.report.SnapshotsReport.Snapshot;
+import io.ashlar.ops.report.TextForm;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -35,7 +36,7 @@ final class SnapshotRoutes {
     private static final String ALL = "/v1/volumes/{volume}/snapshots";
     private static final String ONE = ALL + "/{snapshot}";
 
-    record NewSnapshot(String name) {}
+    record NewSnapshot(@TextForm(name = true) String name) {}
 
     record NewSnapshotGroup(
             @JsonPropertyDescription("Up to 100 volumes.") List<String> volumes,
@@ -44,7 +45,7 @@ final class SnapshotRoutes {
     record SnapshotGroup(List<Snapshot> snapshots) {}
 
     record NewClone(
-            String name,
+            @TextForm(name = true) String name,
             @JsonPropertyDescription("At least the snapshot's size, which is the default.")
                     Optional<Long> size,
             Optional<Policy> policy,

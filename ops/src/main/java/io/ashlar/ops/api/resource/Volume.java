@@ -12,6 +12,7 @@ import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.api.route.Located;
 import io.ashlar.ops.explain.Conditions;
 import io.ashlar.ops.report.ConditionReport;
+import io.ashlar.ops.report.TextForm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -33,6 +34,7 @@ record Volume(
                 Optional<String> coordinator,
         @JsonPropertyDescription(
                         "`healthy`, `degraded` or `unavailable`. Absent in the answer to a change.")
+                @TextForm(values = {"healthy", "degraded", "unavailable"})
                 Optional<String> health,
         @JsonPropertyDescription(
                         "What clients can do with it now. Absent in the answer to a change.")

@@ -33,6 +33,7 @@ import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.explain.Overview;
 import io.ashlar.ops.explain.VolumeDiagnosis;
 import io.ashlar.ops.report.HandoverReport;
+import io.ashlar.ops.report.TextForm;
 import io.ashlar.ops.report.VolumeReport;
 import java.util.Arrays;
 import java.util.List;
@@ -62,7 +63,7 @@ final class VolumeRoutes {
             Parameter.flag("keepSnapshots", "Keeps its snapshots, and its name reserved.");
 
     record NewVolume(
-            String name,
+            @TextForm(name = true) String name,
             @JsonPropertyDescription("A multiple of the block size.") long size,
             @JsonPropertyDescription("512, which is the default, or 4096.")
                     Optional<Integer> blockSize,
@@ -78,7 +79,7 @@ final class VolumeRoutes {
                     Optional<Boolean> reconnect) {}
 
     record NewName(
-            String name,
+            @TextForm(name = true) String name,
             @JsonPropertyDescription(
                             "Frees its old names. Otherwise they stay reserved, so that NBD clients can reconnect.")
                     Optional<Boolean> force) {}

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ashlar.common.id.ObjectNames;
 import io.ashlar.ops.api.http.Problem;
+import io.ashlar.ops.report.TextForm;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -140,6 +142,7 @@ public final class OpenApi {
         ObjectNode properties = node.putObject("properties");
         for (Shape.Field field : record.fields()) {
             ObjectNode schema = schema(field.shape());
+            field.form().ifPresent(form -> constrain(schema, form));
             // OpenAPI 3.0 permits nothing beside a reference.
             properties.set(
                     field.name(),
@@ -154,5 +157,17 @@ public final class OpenApi {
 
     private static ObjectNode described(ObjectNode node, String description) {
         return description.isEmpty() ? node : node.put("description", description);
+    }
+
+    private static void constrain(ObjectNode schema, TextForm form) {
+        for (String value : form.values()) {
+            schema.withArrayProperty("enum").add(value);
+        }
+        if (form.time()) {
+            schema.put("format", "date-time");
+        }
+        if (form.name()) {
+            schema.put("pattern", ObjectNames.PATTERN);
+        }
     }
 }

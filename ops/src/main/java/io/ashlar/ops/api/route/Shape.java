@@ -1,6 +1,7 @@
 package io.ashlar.ops.api.route;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.ashlar.ops.report.TextForm;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -30,7 +31,12 @@ sealed interface Shape {
     record Fields(String name, List<Field> fields) implements Shape {}
 
     /** A record component. It is required unless its type is {@code Optional}. */
-    record Field(String name, Shape shape, boolean required, String description) {}
+    record Field(
+            String name,
+            Shape shape,
+            boolean required,
+            String description,
+            Optional<TextForm> form) {}
 
     /** Returns the shape of a type. */
     static Shape of(Type type) {
@@ -87,6 +93,7 @@ sealed interface Shape {
                                         .getAccessor()
                                         .getAnnotation(JsonPropertyDescription.class))
                         .map(JsonPropertyDescription::value)
-                        .orElse(""));
+                        .orElse(""),
+                Optional.ofNullable(component.getAnnotation(TextForm.class)));
     }
 }
