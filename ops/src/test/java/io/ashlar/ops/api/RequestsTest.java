@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks bad input, paging and the event stream. */
@@ -379,5 +380,23 @@ class RequestsTest {
                 api.admin.with("Last-Event-ID", "1").stream("/v1/events/stream");
         response.body().close();
         assertEquals(200, response.statusCode());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/storage/a,/storage/a",
+        "/storage/,/storage",
+        "/,''",
+        "//other.example,''",
+        "https://other.example,''"
+    })
+    void locationHasThePathPrefixOfAProxy(String header, String prefix) {
+        assertEquals(
+                Optional.of(prefix + "/v1/volumes/db"),
+                api.admin
+                        .with("X-Forwarded-Prefix", header)
+                        .send("POST /v1/volumes {'name':'db','size':512}")
+                        .headers()
+                        .firstValue("Location"));
     }
 }

@@ -84,7 +84,8 @@ public final class Route {
             return new Route(
                     this,
                     status,
-                    (_, calls, out) -> out.send(response(status, work.apply(calls.apply("")))));
+                    (request, calls, out) ->
+                            out.send(response(request, status, work.apply(calls.apply("")))));
         }
 
         /** Answers a request with a body. */
@@ -98,7 +99,8 @@ public final class Route {
                     status,
                     (request, calls, out) -> {
                         B parsed = Bodies.read(request, shape, input);
-                        out.send(response(status, work.apply(calls.apply(parsed), parsed)));
+                        out.send(
+                                response(request, status, work.apply(calls.apply(parsed), parsed)));
                     });
         }
 
@@ -109,7 +111,8 @@ public final class Route {
             return new Route(
                     this,
                     200,
-                    (_, calls, out) -> out.send(response(200, work.apply(calls.apply("")))));
+                    (request, calls, out) ->
+                            out.send(response(request, 200, work.apply(calls.apply("")))));
         }
 
         /** Makes a change, and answers with status 204. */
@@ -143,12 +146,22 @@ public final class Route {
         }
     }
 
-    private static Response response(int status, Object result) {
+    private static Response response(Request request, int status, Object result) {
         Response response =
                 Response.of(status, Bodies.MEDIA_TYPE, Bodies.write(result).getBytes(UTF_8));
         return status != 200 && result instanceof Located located
-                ? response.with(Map.of("Location", located.location()))
+                ? response.with(Map.of("Location", proxyPrefix(request) + located.location()))
                 : response;
+    }
+
+    /**
+     * The path under which a reverse proxy serves the API. Any other value could name another host.
+     */
+    private static String proxyPrefix(Request request) {
+        return request.header("X-Forwarded-Prefix")
+                .filter(path -> path.matches("/[\\w.~%/-]*") && !path.contains("//"))
+                .map(path -> path.replaceFirst("/$", ""))
+                .orElse("");
     }
 
     Builder declared() {
