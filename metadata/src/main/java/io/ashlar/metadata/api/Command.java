@@ -41,6 +41,7 @@ import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.UnlistedMirror;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeVersion;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -1029,4 +1030,17 @@ public sealed interface Command {
      */
     @Internal
     record ProtectJob(long job) implements Command {}
+
+    /**
+     * Runs a command if a volume has one of these {@linkplain VolumeVersion#tag tags}, and gets
+     * that command's answer. Otherwise the answer is {@code CONFLICT}. A command's own refusal, and
+     * the answer to a repeated idempotency key, take precedence.
+     */
+    @Internal
+    record IfMatch(String volume, List<String> tags, Command command) implements Command {
+        /** Copies the list. */
+        public IfMatch {
+            tags = List.copyOf(tags);
+        }
+    }
 }

@@ -221,6 +221,7 @@ public final class Chronicle {
             case Event.TokenRevoked e -> TokenClusterEvents.revoked(tables, e, atMillis);
             case Event.Delegated e ->
                     TokenClusterEvents.delegated(tables, e, watch(e.change()), atMillis);
+            case Event.Conditional e -> watch(e.change());
             case Event.RequestRecorded _ -> NOTHING;
             case Event.OperationStarted _ -> NOTHING;
             case Event.OperationUpdated _, Event.OperationCancelled _ -> NOTHING;

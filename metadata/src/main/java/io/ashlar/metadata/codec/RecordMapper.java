@@ -1,6 +1,9 @@
 package io.ashlar.metadata.codec;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
@@ -24,6 +27,8 @@ import java.util.function.UnaryOperator;
  *   <li>A record with one component, such as an id, can be stored as that component.
  *   <li>An enum is a string with its name, or a protobuf enum whose constants have the usual
  *       prefix. An unknown constant causes {@code WRONG_VERSION}.
+ *   <li>A command or event inside another can be stored as bytes, because {@code .proto} files
+ *       cannot import each other.
  *   <li>The types of {@link HandwrittenConversions} have rules of their own.
  *   <li>{@link RecordFields} has the rules for a record's components.
  * </ul>
@@ -34,6 +39,9 @@ import java.util.function.UnaryOperator;
 final class RecordMapper {
 
     private static final Map<List<Class<?>>, Conversion> CONVERSIONS = new ConcurrentHashMap<>();
+
+    /** Protobuf's limit on nesting does not see into bytes. */
+    private static final ScopedValue<Boolean> IN_EMBEDDED = ScopedValue.newInstance();
 
     private RecordMapper() {}
 
@@ -56,6 +64,9 @@ final class RecordMapper {
         if (type == UUID.class && wire == String.class) {
             return Conversion.of(UUID.class, String.class, UUID::toString, UUID::fromString);
         }
+        if (wire == ByteString.class) {
+            return embedded(type);
+        }
         Optional<Conversion> handwritten =
                 HandwrittenConversions.of(type).filter(found -> found.wire() == boxed(wire));
         if (handwritten.isPresent()) {
@@ -71,6 +82,29 @@ final class RecordMapper {
             return message(type, wire);
         }
         throw new IllegalStateException(type.getName() + " cannot be stored as " + wire.getName());
+    }
+
+    private static Conversion embedded(Class<?> type) {
+        Conversion inner =
+                HandwrittenConversions.of(type)
+                        .orElseThrow(() ->
+                                new IllegalStateException(
+                                        type.getName() + " cannot be stored as bytes"));
+        Parser<? extends MessageLite> parser = MessageField.empty(inner.wire()).getParserForType();
+        return new Conversion(
+                ByteString.class,
+                value -> ((MessageLite) inner.encode(value)).toByteString(),
+                bytes -> {
+                    if (IN_EMBEDDED.isBound()) {
+                        throw new IllegalArgumentException("embedded messages are nested");
+                    }
+                    try {
+                        return ScopedValue.where(IN_EMBEDDED, true)
+                                .call(() -> inner.decode(parser.parseFrom((ByteString) bytes)));
+                    } catch (InvalidProtocolBufferException e) {
+                        throw new IllegalArgumentException(e);
+                    }
+                });
     }
 
     private static Class<?> boxed(Class<?> type) {

@@ -54,6 +54,7 @@ import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeVersion;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -107,7 +108,10 @@ public sealed interface Event {
         return Optional.empty();
     }
 
-    /** Returns the change inside a {@link Delegated} event, and any other event itself. */
+    /**
+     * Returns the change inside a {@link Delegated} or {@link Conditional} event, and any other
+     * event itself.
+     */
     default Event unwrapped() {
         return this;
     }
@@ -1139,6 +1143,25 @@ public sealed interface Event {
         @Override
         public int level() {
             return Feature.PROTECTED_SCHEDULES.peerLevel();
+        }
+    }
+
+    /** A change with a further precondition: a volume still has this version. */
+    @Internal
+    record Conditional(VolumeVersion expected, Event change) implements Event {
+        @Override
+        public Optional<Counters> numberedFrom() {
+            return change.numberedFrom();
+        }
+
+        @Override
+        public Event unwrapped() {
+            return change.unwrapped();
+        }
+
+        @Override
+        public int level() {
+            return Math.max(Feature.CONDITIONS.peerLevel(), change.level());
         }
     }
 }

@@ -74,7 +74,9 @@ public enum Feature {
     /** Cancellation of the jobs of the API. */
     CANCELLATION(12, 0),
     /** Backup schedules that only an administrator may change. */
-    PROTECTED_SCHEDULES(12, 0);
+    PROTECTED_SCHEDULES(12, 0),
+    /** Changes that depend on a volume's version. */
+    CONDITIONS(12, 0);
 
     private final int peerLevel;
     private final int serverLevel;

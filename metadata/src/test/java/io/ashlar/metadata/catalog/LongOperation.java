@@ -189,6 +189,7 @@ enum LongOperation {
                 this == MANUAL_BACKUP
                         || (work == PairWorkers.Work.REWRITE && this != KILLED_REVERT);
         return switch (command) {
+            case Command.IfMatch c -> isEndedBy(c.command(), earlier);
             case Command.OnBehalf c -> isEndedBy(c.command(), earlier);
             case Command.DeleteVolume c ->
                     c.name().equals("db") && (c.force() || earlier || !ownedByProcess);

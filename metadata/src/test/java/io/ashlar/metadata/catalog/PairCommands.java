@@ -41,6 +41,7 @@ import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.UnlistedMirror;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeVersion;
 import io.ashlar.metadata.table.Schema;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -133,6 +134,7 @@ final class PairCommands {
         add(
                 delete,
                 withToken(delete),
+                new Command.IfMatch(volume.name(), List.of(VolumeVersion.of(volume).tag()), delete),
                 new Command.ExpireSnapshot(id, row.id(), ""),
                 new Command.ExpireSnapshot(id, row.id(), "a full device"),
                 new Command.GiveUpSnapshot(id, row.id(), "too late"),

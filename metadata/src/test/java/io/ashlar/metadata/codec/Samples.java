@@ -125,6 +125,7 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeSchedule;
 import io.ashlar.metadata.model.VolumeState;
 import io.ashlar.metadata.model.VolumeUsage;
+import io.ashlar.metadata.model.VolumeVersion;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
@@ -569,7 +570,10 @@ public final class Samples {
                         301),
                 new Event.OperationCancelled(
                         new OperationAttempt(new UUID(5, 6), 2), 1_800_000_000_000L),
-                new Event.JobProtected(77));
+                new Event.JobProtected(77),
+                new Event.Conditional(
+                        new VolumeVersion(VOLUME, "db", 512, new VolumePolicy(3, 1), LABELS),
+                        new Event.FlattenRequested(VOLUME)));
     }
 
     static List<Command> commands() {
@@ -717,7 +721,9 @@ public final class Samples {
                 new Command.ForceDrainServer(SERVER),
                 new Command.ForceRemoveServer(SERVER),
                 new Command.CancelOperation(new UUID(5, 6)),
-                new Command.ProtectJob(77));
+                new Command.ProtectJob(77),
+                new Command.IfMatch(
+                        "db", List.of("7-00ff"), new Command.DeleteVolume("db", false)));
     }
 
     private static final ServerReport REPORT =

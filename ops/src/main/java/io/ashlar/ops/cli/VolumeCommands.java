@@ -19,6 +19,7 @@ import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeState;
+import io.ashlar.metadata.model.VolumeVersion;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.Answers;
 import io.ashlar.ops.action.ClientReconnect;
@@ -48,6 +49,7 @@ import io.ashlar.ops.csi.Driver;
 import io.ashlar.ops.explain.Conditions;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.DrillsReport;
+import io.ashlar.ops.report.EtagReport;
 import io.ashlar.ops.report.FlattenReport;
 import io.ashlar.ops.report.HostPathsReport;
 import io.ashlar.ops.report.HostPublicationReport;
@@ -286,10 +288,19 @@ final class VolumeCommands {
     }
 
     @Command(
+            name = "etag",
+            description =
+                    "Prints a volume's ETag for --if-match. It changes with the volume's id, name, size, policy and labels.")
+    void etag(@Parameters(paramLabel = "NAME") String name) {
+        session.print(new EtagReport(name, VolumeVersion.of(session.volume(name).volume()).tag()));
+    }
+
+    @Command(
             name = "grow",
             description =
                     "Grows a volume without disrupting its clients. NVMe hosts see the new size at once, and NBD clients when they reconnect.")
     void grow(
+            @Mixin IfMatchOption condition,
             @Parameters(paramLabel = "NAME") String name,
             @Option(
                             names = "--size",
@@ -303,7 +314,8 @@ final class VolumeCommands {
         session.print(
                 session.withClient(metadata ->
                         VolumeReport.of(
-                                new VolumeGrowth(metadata, name).run(size.bytes(), reconnect))));
+                                new VolumeGrowth(condition.on(metadata, name), name)
+                                        .run(size.bytes(), reconnect))));
     }
 
     @Command(
@@ -314,11 +326,16 @@ final class VolumeCommands {
                 "Settings that are not given stay unchanged. Mirrors are added, moved or "
                         + "removed in the background."
             })
-    void set(@Parameters(paramLabel = "NAME") String name, @Mixin PolicyOptions policy) {
+    void set(
+            @Mixin IfMatchOption condition,
+            @Parameters(paramLabel = "NAME") String name,
+            @Mixin PolicyOptions policy) {
         session.print(
                 session.withClient(metadata ->
                         VolumeReport.of(
-                                new VolumePolicyChange(MetadataRequests.over(metadata), name)
+                                new VolumePolicyChange(
+                                                MetadataRequests.over(condition.on(metadata, name)),
+                                                name)
                                         .run(policy::of))));
     }
 
@@ -329,6 +346,7 @@ final class VolumeCommands {
                 "If the volume was ever attached, its old name stays reserved, and NBD clients still reach it under that name. Access rules and existing backups are not renamed."
             })
     void rename(
+            @Mixin IfMatchOption condition,
             @Parameters(paramLabel = "NAME") String name,
             @Parameters(paramLabel = "NEW") String newName,
             @Option(
@@ -339,7 +357,7 @@ final class VolumeCommands {
         session.print(
                 session.withClient(metadata -> {
                     // Read first, so that a failure of this query is not taken for a failed rename.
-                    VolumeRename rename = new VolumeRename(metadata);
+                    VolumeRename rename = new VolumeRename(condition.on(metadata, name));
                     VolumeReport before =
                             VolumeReport.of(rename.show(name, false)).withBackups(metadata);
                     return RenameReport.of(before, rename.run(name, newName, force).volume());
@@ -350,6 +368,7 @@ final class VolumeCommands {
             name = "label",
             description = "Sets or removes labels of a volume, and prints its labels.")
     void label(
+            @Mixin IfMatchOption condition,
             @Parameters(paramLabel = "NAME") String name,
             @Parameters(
                             paramLabel = "KEY=VALUE",
@@ -359,7 +378,8 @@ final class VolumeCommands {
         LabelArguments changes = LabelArguments.changes(words);
         VolumeView view =
                 session.withClient(metadata ->
-                        new VolumeLabels(metadata).run(name, changes.set(), changes.remove()));
+                        new VolumeLabels(condition.on(metadata, name))
+                                .run(name, changes.set(), changes.remove()));
         session.print(new LabelsReport(name, view.volume().labels()));
     }
 
@@ -637,6 +657,7 @@ final class VolumeCommands {
 
     @Command(name = "delete", description = "Deletes a volume and all its mirrors.")
     void delete(
+            @Mixin IfMatchOption condition,
             @Parameters(paramLabel = "NAME") String name,
             @Option(
                             names = "--force",
@@ -667,7 +688,8 @@ final class VolumeCommands {
         }
         DeleteVolume command = new DeleteVolume(name, force, snapshots, keepSnapshots);
         Warnings warnings = new Warnings(session, progress);
-        session.withClient(metadata -> new VolumeDeletion(metadata).run(command, warnings));
+        session.withClient(metadata ->
+                new VolumeDeletion(condition.on(metadata, name)).run(command, warnings));
         warnings.succeeded();
         session.print(new DoneReport("deleted", name));
     }

@@ -67,14 +67,14 @@ class CatalogCommandsTest {
             token create: CreateToken CreateLimitedToken
             token revoke: RevokeToken
             runner: RegisterRunner RemoveRunner RecordBackup EndJob StartDrill CreateDrillVolume DeleteDrillVolume EndDrill ReportCertificates
-            api: OnBehalf RecordRequest StartOperation UpdateOperation
+            api: OnBehalf IfMatch RecordRequest StartOperation UpdateOperation
             csi: CreateVolume CloneSnapshot GrowVolume ConfigureVolume DeleteVolume PublishVolume UnpublishVolume PlanSnapshots DeleteSnapshot
             """;
 
     /** These submit no catalog command, although the servers that they use or start may. */
     private static final String NOT_SUBMITTING =
             """
-            volume export, volume handover, volume list, volume reconnect, volume show,
+            volume etag, volume export, volume handover, volume list, volume reconnect, volume show,
             snapshot diff, snapshot list, snapshot mark, snapshot schedules,
             backup claims, backup delete, backup list, backup prune, backup release, backup repair,
             backup schedules, backup tables, backup verify, rewrite list, hold list, job list,

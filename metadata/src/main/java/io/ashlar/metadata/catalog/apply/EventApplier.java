@@ -5,7 +5,9 @@ import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
 import io.ashlar.metadata.catalog.rules.Conflicts;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.VolumeVersion;
 import io.ashlar.metadata.table.Tables;
+import java.util.Optional;
 
 /** Routes each event to the class that checks its preconditions and writes its rows. */
 public final class EventApplier {
@@ -87,6 +89,7 @@ public final class EventApplier {
             case Event.TokenRevoked e -> TokenChanges.revoked(tables, e);
             case Event.Delegated e ->
                     TokenChanges.delegated(tables, e, () -> apply(tables, e.change()));
+            case Event.Conditional e -> conditional(tables, e);
             case Event.RequestRecorded e -> TokenChanges.recorded(tables, e);
             case Event.OperationStarted e -> OperationChanges.started(tables, e);
             case Event.OperationCancelled e -> OperationChanges.cancelled(tables, e);
@@ -110,5 +113,14 @@ public final class EventApplier {
         }
         tables.putCluster(tables.cluster().withId(e.cluster()));
         return new Applied(new Answer.Done());
+    }
+
+    private static ApplyResult conditional(Tables tables, Event.Conditional e) {
+        return tables.volumes()
+                        .get(e.expected().id())
+                        .map(VolumeVersion::of)
+                        .equals(Optional.of(e.expected()))
+                ? apply(tables, e.change())
+                : new Stale("volume " + e.expected().id() + " changed");
     }
 }

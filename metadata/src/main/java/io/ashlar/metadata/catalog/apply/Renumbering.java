@@ -41,6 +41,7 @@ public final class Renumbering {
     private Event fit(Event event) {
         return switch (event) {
             case Event.Delegated e -> e.with(fit(e.change()));
+            case Event.Conditional e -> new Event.Conditional(e.expected(), fit(e.change()));
             case Event.VolumeCreated e -> created(e);
             case Event.VolumeGrown e -> grown(e);
             case Event.MirrorsPlanned e -> planned(e);

@@ -136,6 +136,8 @@ public final class CommandPlanner {
             case Command.CreateLimitedToken c ->
                     TokenPlans.create(tables, leader, c.token(), c.storage());
             case Command.RevokeToken c -> TokenPlans.revoke(tables, c);
+            case Command.IfMatch c ->
+                    ConditionPlans.plan(tables, c, checked(tables, leader, c.command()));
             case Command.OnBehalf c ->
                     DelegationPlans.plan(
                             tables, leader, c, inner -> checked(tables, leader, inner));

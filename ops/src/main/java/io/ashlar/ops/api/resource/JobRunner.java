@@ -123,8 +123,7 @@ public final class JobRunner implements AutoCloseable {
                             UUID.randomUUID(),
                             call.operationId().equals(BackupRoutes.RESTORE));
             long requestedAt = System.nanoTime();
-            Answer.Operations answer =
-                    call.clusterWithoutKey().submit(command, Answer.Operations.class);
+            Answer.Operations answer = call.cluster().submit(command, Answer.Operations.class);
             OperationRow row = answer.operations().getFirst();
             if (answer.started()) {
                 RunningJob job =

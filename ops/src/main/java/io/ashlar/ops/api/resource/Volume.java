@@ -8,8 +8,10 @@ import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeVersion;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.api.route.Located;
+import io.ashlar.ops.api.route.Tagged;
 import io.ashlar.ops.explain.Conditions;
 import io.ashlar.ops.report.ConditionReport;
 import io.ashlar.ops.report.TextForm;
@@ -41,8 +43,11 @@ record Volume(
                 Optional<ConditionReport> condition,
         @JsonPropertyDescription(
                         "Describes its revert, restore or import, if one has not ended. It cannot be used until then.")
-                Optional<String> rewrite)
-        implements Located {
+                Optional<String> rewrite,
+        @JsonPropertyDescription(
+                        "The value for `If-Match`. It changes with the id, name, size, policy and labels.")
+                String etag)
+        implements Located, Tagged {
 
     static Volume of(VolumeView view) {
         return of(view.volume(), Optional.empty(), Optional.empty());
@@ -79,7 +84,8 @@ record Volume(
                 health.map(known ->
                         known.state(row.policy().mirrors()).name().toLowerCase(Locale.ROOT)),
                 condition,
-                RewriteRow.describe(row));
+                RewriteRow.describe(row),
+                "\"" + VolumeVersion.of(row).tag() + "\"");
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.ashlar.common.id.ObjectNames;
 import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.ops.action.ClaimName;
+import io.ashlar.ops.action.Precondition;
 import io.ashlar.ops.api.http.Request;
 import java.util.Collection;
 import java.util.List;
@@ -21,18 +22,21 @@ public final class Call {
     private final String operationId;
     private final Map<String, String> path;
     private final Optional<RequestKey> key;
+    private final Optional<Precondition> condition;
 
     Call(
             Caller caller,
             Request request,
             String operationId,
             Map<String, String> path,
-            Optional<RequestKey> key) {
+            Optional<RequestKey> key,
+            Optional<Precondition> condition) {
         this.caller = caller;
         this.request = request;
         this.operationId = operationId;
         this.path = path;
         this.key = key;
+        this.condition = condition;
     }
 
     public TokenRow token() {
@@ -53,12 +57,15 @@ public final class Call {
         return key;
     }
 
-    /** The metadata client for this request, which applies the token and the idempotency key. */
+    /**
+     * The metadata client for this request, which applies the token, the idempotency key and the
+     * precondition.
+     */
     public TokenClient cluster() {
-        return caller.client().withKey(key);
+        return caller.client().forRequest(key, condition);
     }
 
-    /** The metadata client without the idempotency key, which a job uses as its own id instead. */
+    /** The metadata client with only the token, for the steps of a job and for cleaning up. */
     public TokenClient clusterWithoutKey() {
         return caller.client();
     }

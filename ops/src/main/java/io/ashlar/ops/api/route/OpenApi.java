@@ -105,6 +105,14 @@ public final class OpenApi {
         route.declared().query.forEach(each -> all.add(parameter(each, "query")));
         if (route.changes()) {
             all.addObject().put("$ref", "#/components/parameters/IdempotencyKey");
+            if (Preconditions.applyTo(route.declared().path)) {
+                all.add(
+                        parameter(
+                                Parameter.text(
+                                        Preconditions.HEADER,
+                                        "The `etag` that the volume must still have."),
+                                "header"));
+            }
         }
         return all;
     }

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.RequestKey;
-import io.ashlar.ops.api.http.HttpRefusal;
+import io.ashlar.ops.action.Precondition;
 import io.ashlar.ops.api.http.Request;
 import io.ashlar.ops.api.http.Responder;
 import io.ashlar.ops.api.http.Response;
@@ -148,7 +148,11 @@ public final class Route {
 
     private static Response response(Request request, int status, Object result) {
         Response response =
-                Response.of(status, Bodies.MEDIA_TYPE, Bodies.write(result).getBytes(UTF_8));
+                Response.of(status, Bodies.MEDIA_TYPE, Bodies.write(result).getBytes(UTF_8))
+                        .with(
+                                result instanceof Tagged tagged
+                                        ? Map.of("ETag", tagged.etag())
+                                        : Map.of());
         return status != 200 && result instanceof Located located
                 ? response.with(Map.of("Location", proxyPrefix(request) + located.location()))
                 : response;
@@ -181,28 +185,40 @@ public final class Route {
     void serve(Request request, Map<String, String> path, Caller caller, Responder responder) {
         declared.access.check(caller.token());
         if (path.containsKey("volume")) {
-            new Call(caller, request, declared.id, path, Optional.empty()).volume();
+            new Call(caller, request, declared.id, path, Optional.empty(), Optional.empty())
+                    .volume();
         }
         request.query().forEach((name, values) -> parameter(name).check(values));
         if (declared.body.isEmpty() && request.body().hasRemaining()) {
             throw new StorageException(ErrorCode.INVALID, "this request takes no body");
         }
-        if (request.header("If-Match").filter(tags -> !tags.equals("*")).isPresent()) {
-            throw new HttpRefusal(
-                    412,
-                    ErrorCode.CONFLICT,
-                    "If-Match cannot match, because this resource has no ETag");
+        Optional<Precondition> condition =
+                Preconditions.of(
+                        request,
+                        Optional.ofNullable(path.get("volume"))
+                                .filter(_ -> Preconditions.applyTo(declared.path)));
+        if (!changes()) {
+            condition.ifPresent(wanted -> Preconditions.check(wanted, caller.client()));
         }
-        handler.handle(
-                request,
-                body ->
-                        new Call(
-                                caller,
-                                request,
-                                declared.id,
-                                path,
-                                key(request, path, body, caller)),
-                responder);
+        try {
+            handler.handle(
+                    request,
+                    body ->
+                            new Call(
+                                    caller,
+                                    request,
+                                    declared.id,
+                                    path,
+                                    key(request, path, body, caller),
+                                    condition),
+                    responder);
+        } catch (StorageException e) {
+            // The metadata group checks a change's precondition, and refuses it like any conflict.
+            if (e.code() == ErrorCode.CONFLICT) {
+                condition.ifPresent(wanted -> Preconditions.check(wanted, caller.client()));
+            }
+            throw e;
+        }
     }
 
     private Parameter parameter(String name) {

@@ -11,6 +11,7 @@ import io.ashlar.metadata.model.OperationAttempt;
 import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.ops.action.ClusterAccess;
+import io.ashlar.ops.action.Precondition;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
@@ -49,8 +50,14 @@ public final class TokenClient implements MetadataClient, ClusterAccess {
     }
 
     /** Returns a client on which each type of command takes effect at most once for this key. */
-    TokenClient withKey(Optional<RequestKey> request) {
-        return new TokenClient(group, tls, token, request, attempt, beforeQuery);
+    TokenClient forRequest(Optional<RequestKey> request, Optional<Precondition> condition) {
+        return new TokenClient(
+                condition.map(wanted -> wanted.on(group)).orElse(group),
+                tls,
+                token,
+                request,
+                attempt,
+                beforeQuery);
     }
 
     /**

@@ -1,0 +1,54 @@
+package io.ashlar.metadata.model;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ashlar.common.api.Internal;
+import io.ashlar.common.crypt.Sha256;
+import io.ashlar.common.id.VolumeId;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The identity and settings of a volume, on which a change can be made conditional. Its data,
+ * snapshots, publications and health are not part of it.
+ */
+@Internal
+public record VolumeVersion(
+        VolumeId id, String name, long sizeBytes, VolumePolicy policy, Map<String, String> labels) {
+    /** Copies and sorts the labels. */
+    public VolumeVersion {
+        labels = Labels.sorted(labels);
+    }
+
+    /** Omits the label of a rewrite, so that a conditional revert can be started again. */
+    public static VolumeVersion of(VolumeRow row) {
+        Map<String, String> labels = new TreeMap<>(row.labels());
+        labels.remove(RewriteRow.LABEL);
+        return new VolumeVersion(row.id(), row.name(), row.sizeBytes(), row.policy(), labels);
+    }
+
+    /** Returns the entity tag, without quotes. Every version must compute the same one. */
+    public String tag() {
+        StringBuilder text = new StringBuilder(name);
+        for (Object setting :
+                List.of(
+                        sizeBytes,
+                        policy.mirrors(),
+                        policy.minInSync(),
+                        policy.minCopies(),
+                        policy.deviceClass().map(DeviceClass::name).orElse(""),
+                        policy.strictZones(),
+                        policy.limits().iops(),
+                        policy.limits().bytesPerSecond(),
+                        policy.limits().burst().toMillis())) {
+            text.append('\n').append(setting);
+        }
+        labels.forEach((key, value) -> text.append('\n').append(key).append('=').append(value));
+        return id.value()
+                + "-"
+                + HexFormat.of()
+                        .formatHex(Sha256.digest().digest(text.toString().getBytes(UTF_8)), 0, 8);
+    }
+}

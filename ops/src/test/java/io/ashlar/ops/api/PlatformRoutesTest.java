@@ -1,0 +1,65 @@
+package io.ashlar.ops.api;
+
+import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.Role;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the drivers of virtual machine platforms need from the API. */
+class PlatformRoutesTest {
+    private static final String DISK = "/v1/volumes/a-1";
+
+    private final TestApi api;
+    private final ApiClient tenant;
+
+    PlatformRoutesTest(@TempDir Path store) {
+        api = new TestApi(store);
+        tenant = api.client("tenant", Role.VOLUMES, "a-", Quota.NONE);
+        api.createWithSnapshot("a-1", "b-1");
+    }
+
+    @AfterEach
+    void stop() {
+        api.close();
+    }
+
+    private ApiClient ifUnchanged() {
+        return tenant.with(
+                "If-Match",
+                "\"other\", "
+                        + tenant.send("GET " + DISK).headers().firstValue("ETag").orElseThrow());
+    }
+
+    @Test
+    void anOutdatedEtagFailsEveryRequestExceptARepetition() {
+        ApiClient conditional = ifUnchanged();
+        for (int attempt = 0; attempt < 2; attempt++) {
+            conditional.withKey("k").send("POST " + DISK + "/grow {'size':2097152}").expect(200);
+        }
+        for (String request :
+                List.of(
+                        "GET %s",
+                        "DELETE %s?snapshots=true",
+                        "PATCH %s/labels {}",
+                        "PATCH %s/policy {'iops':500}",
+                        "POST %s/rename {'name':'a-2'}",
+                        "POST %s/snapshots {'name':'t'}",
+                        "POST %s/snapshots/s/revert")) {
+            conditional
+                    .send(request.replace("%s", DISK))
+                    .expectProblem(412, "CONFLICT", "has changed");
+        }
+        conditional.send("DELETE /v1/volumes/a-none").expect(404);
+    }
+
+    @Test
+    void anEtagDoesNotMatchANewVolumeOfTheSameName() {
+        ApiClient conditional = ifUnchanged();
+        conditional.send("DELETE " + DISK + "?snapshots=true").expect(204);
+        api.createWithSnapshot("a-1");
+        conditional.send("DELETE " + DISK + "?snapshots=true").expect(412);
+    }
+}
