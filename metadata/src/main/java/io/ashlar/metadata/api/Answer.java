@@ -15,6 +15,7 @@ import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.FoundSnapshot;
 import io.ashlar.metadata.model.Hold;
 import io.ashlar.metadata.model.HostPaths;
 import io.ashlar.metadata.model.InSyncMirror;
@@ -766,6 +767,15 @@ public sealed interface Answer {
         /** Copies the list. */
         public Stores {
             locations = List.copyOf(locations);
+        }
+    }
+
+    /** A page of snapshots, which may be short. {@code next} is empty on the last one. */
+    @Internal
+    record FoundSnapshots(List<FoundSnapshot> snapshots, String next) implements Answer {
+        /** Copies the list. */
+        public FoundSnapshots {
+            snapshots = List.copyOf(snapshots);
         }
     }
 }

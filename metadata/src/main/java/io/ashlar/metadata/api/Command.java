@@ -1043,4 +1043,11 @@ public sealed interface Command {
             tags = List.copyOf(tags);
         }
     }
+
+    /**
+     * Changes the labels of a snapshot of the volume that {@code change} names. Answered with
+     * {@code Done}.
+     */
+    @Internal
+    record LabelSnapshot(String snapshot, SetLabels change) implements Command {}
 }

@@ -494,4 +494,15 @@ public sealed interface Query {
      */
     @Internal
     record ReadOlderNews() implements Query {}
+
+    /**
+     * Reads a page of snapshots, by the names of their volumes and then by age. The answer is
+     * {@link Answer.FoundSnapshots}.
+     *
+     * @param prefix the beginning of {@code VOLUME@NAME}
+     * @param id the id of a snapshot or of its group; 0 for any
+     * @param after the {@code next} of the previous page; empty for the first
+     */
+    @Internal
+    record FindSnapshots(String prefix, long id, String after, int most) implements Query {}
 }

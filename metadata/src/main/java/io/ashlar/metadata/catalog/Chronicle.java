@@ -216,7 +216,7 @@ public final class Chronicle {
                                                     "",
                                                     0,
                                                     e.from()));
-            case Event.VolumeLabelled _ -> NOTHING;
+            case Event.VolumeLabelled _, Event.SnapshotLabelled _ -> NOTHING;
             case Event.TokenCreated e -> TokenClusterEvents.created(e, atMillis);
             case Event.TokenRevoked e -> TokenClusterEvents.revoked(tables, e, atMillis);
             case Event.Delegated e ->

@@ -22,6 +22,7 @@ import io.ashlar.metadata.catalog.query.ScheduleProblems;
 import io.ashlar.metadata.catalog.query.SelectorLists;
 import io.ashlar.metadata.catalog.query.ServerSpace;
 import io.ashlar.metadata.catalog.query.SnapshotLists;
+import io.ashlar.metadata.catalog.query.SnapshotSearch;
 import io.ashlar.metadata.catalog.query.SubsystemLists;
 import io.ashlar.metadata.catalog.query.UsageLists;
 import io.ashlar.metadata.catalog.query.VolumeLists;
@@ -88,6 +89,7 @@ public final class Reader {
                             .<Answer>map(Answer.Volume::new)
                             .orElseGet(() -> notFound("no volume with id " + q.volume()));
             case Query.ListSnapshots q -> SnapshotLists.answer(tables, q);
+            case Query.FindSnapshots q -> SnapshotSearch.answer(tables, q);
             case Query.ListSubsystems q -> SubsystemLists.answer(tables, q);
             case Query.ListPublished q -> SubsystemLists.answer(tables, q);
             case Query.ListHostPaths q -> new HostHealth(tables, group.view()).of(q);

@@ -60,6 +60,8 @@ public final class TableCopy {
         tables.extents().scan((_, row) -> to.accept(new TableRow.Extent(row)));
         tables.locations().scan((_, row) -> to.accept(new TableRow.Mirror(row)));
         tables.snapshots().scan((_, row) -> to.accept(new TableRow.Snapshot(row)));
+        tables.table(Schema.SNAPSHOT_LABELS)
+                .scan((_, row) -> to.accept(new TableRow.LabelledSnapshot(row)));
         tables.schedules().scan((_, row) -> to.accept(new TableRow.Schedule(row)));
         tables.jobs().scan((_, row) -> to.accept(new TableRow.Job(row)));
         tables.table(Schema.PROTECTED_JOBS)
@@ -87,6 +89,8 @@ public final class TableCopy {
             case TableRow.Extent(var r) -> add("extent", tables.extents(), r.id(), r);
             case TableRow.Mirror(var r) -> add("mirror", tables.locations(), r.mirror(), r);
             case TableRow.Snapshot(var r) -> add("snapshot", tables.snapshots(), r.key(), r);
+            case TableRow.LabelledSnapshot(var r) ->
+                    add("labelled snapshot", tables.table(Schema.SNAPSHOT_LABELS), r.snapshot(), r);
             case TableRow.Schedule(var r) -> add("schedule", tables.schedules(), r.id(), r);
             case TableRow.Job(var r) -> add("job", tables.jobs(), r.id(), r);
             case TableRow.ProtectedJob(long job) ->
@@ -155,6 +159,11 @@ public final class TableCopy {
                         check(
                                 tables.jobs().get(job).isPresent(),
                                 () -> "protected job " + job + " is missing"));
+        tables.table(Schema.SNAPSHOT_LABELS)
+                .scan((key, _) ->
+                        check(
+                                tables.snapshots().get(key).isPresent(),
+                                () -> "labelled snapshot " + key + " is missing"));
         completeSelectors(tables, next);
         checkFormerNames(tables);
         Indexes.rebuild(tables);

@@ -8,6 +8,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.proto.Rows;
 import io.ashlar.metadata.proto.internal.DrillRows;
+import io.ashlar.metadata.proto.internal.LabelRows;
 import io.ashlar.metadata.proto.internal.Rewrites;
 import io.ashlar.metadata.proto.internal.Selectors;
 import io.ashlar.metadata.proto.internal.Warnings;
@@ -23,7 +24,13 @@ public final class RowMessages {
 
     /** The outer classes of the {@code .proto} files that have rows. */
     private static final List<Class<?>> FILES =
-            List.of(Rows.class, Rewrites.class, Warnings.class, Selectors.class, DrillRows.class);
+            List.of(
+                    Rows.class,
+                    Rewrites.class,
+                    Warnings.class,
+                    Selectors.class,
+                    DrillRows.class,
+                    LabelRows.class);
 
     private static final Map<Class<?>, Codec> CODECS = new ConcurrentHashMap<>();
 

@@ -48,6 +48,7 @@ import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotGroup;
+import io.ashlar.metadata.model.SnapshotLabels;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.StoredOperation;
 import io.ashlar.metadata.model.TokenRow;
@@ -1162,6 +1163,22 @@ public sealed interface Event {
         @Override
         public int level() {
             return Math.max(Feature.CONDITIONS.peerLevel(), change.level());
+        }
+    }
+
+    /**
+     * A snapshot's labels changed. Precondition: it is not deleted, and has the expected labels.
+     */
+    @Internal
+    record SnapshotLabelled(Map<String, String> expected, SnapshotLabels next) implements Event {
+        /** Copies and sorts the labels. */
+        public SnapshotLabelled {
+            expected = Labels.sorted(expected);
+        }
+
+        @Override
+        public int level() {
+            return Feature.SNAPSHOT_LABELS.peerLevel();
         }
     }
 }

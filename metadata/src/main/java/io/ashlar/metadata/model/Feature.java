@@ -76,7 +76,9 @@ public enum Feature {
     /** Backup schedules that only an administrator may change. */
     PROTECTED_SCHEDULES(12, 0),
     /** Changes that depend on a volume's version. */
-    CONDITIONS(12, 0);
+    CONDITIONS(12, 0),
+    /** Labels of snapshots. */
+    SNAPSHOT_LABELS(12, 0);
 
     private final int peerLevel;
     private final int serverLevel;

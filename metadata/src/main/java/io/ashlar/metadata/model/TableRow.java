@@ -70,4 +70,8 @@ public sealed interface TableRow {
     /** A row of the table of protected jobs. */
     @Internal
     record ProtectedJob(long job) implements TableRow {}
+
+    /** A row of the table of snapshots' labels. */
+    @Internal
+    record LabelledSnapshot(SnapshotLabels row) implements TableRow {}
 }

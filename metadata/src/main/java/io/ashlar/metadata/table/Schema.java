@@ -34,6 +34,7 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerVolume;
 import io.ashlar.metadata.model.SnapshotHeir;
 import io.ashlar.metadata.model.SnapshotKey;
+import io.ashlar.metadata.model.SnapshotLabels;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.StoredOperation;
 import io.ashlar.metadata.model.TokenKey;
@@ -464,6 +465,14 @@ public final class Schema {
                     KeyFormat.TEXT,
                     KeyFormat.NUMBER.layout(),
                     StorageFormat.ORIGINAL);
+
+    /** The labels of the snapshots that have any. */
+    public static final TableSpec<SnapshotKey, SnapshotLabels> SNAPSHOT_LABELS =
+            declare(
+                    "snapshot_labels",
+                    KeyFormat.VOLUME_SNAPSHOT,
+                    message(SnapshotLabels.class),
+                    StorageFormat.PROTECTION_AND_SNAPSHOT_LABELS);
 
     private Schema() {}
 

@@ -134,6 +134,9 @@ final class PairCommands {
         add(
                 delete,
                 withToken(delete),
+                new Command.LabelSnapshot(
+                        row.name(),
+                        new Command.SetLabels(volume.name(), PairCluster.GOLD, Set.of())),
                 new Command.IfMatch(volume.name(), List.of(VolumeVersion.of(volume).tag()), delete),
                 new Command.ExpireSnapshot(id, row.id(), ""),
                 new Command.ExpireSnapshot(id, row.id(), "a full device"),

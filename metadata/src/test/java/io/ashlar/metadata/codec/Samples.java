@@ -48,6 +48,7 @@ import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.FailureTolerance;
 import io.ashlar.metadata.model.FlushedPosition;
+import io.ashlar.metadata.model.FoundSnapshot;
 import io.ashlar.metadata.model.Hold;
 import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.Holder;
@@ -105,6 +106,7 @@ import io.ashlar.metadata.model.ServerVolume;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotHeir;
 import io.ashlar.metadata.model.SnapshotKey;
+import io.ashlar.metadata.model.SnapshotLabels;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.SparedIds;
 import io.ashlar.metadata.model.StorageQuota;
@@ -373,6 +375,8 @@ public final class Samples {
                     new Recurrence(new Period(86_400), 9000),
                     new BackupTask("/store", "/key", new BackupTask.Keep(1, 2, 3, 4, 5)),
                     Optional.of(new Period(604_800)));
+    private static final SnapshotLabels SNAPSHOT_LABELS =
+            new SnapshotLabels(new SnapshotKey(VOLUME, new SnapshotId(9)), LABELS);
     private static final SelectorRow SELECTOR = new SelectorRow(320, LABELS, SELECTED_BACKUPS);
     private static final Assignment ASSIGNMENT =
             new Assignment(List.of(320L, 321L), Assignment.State.SCHEDULED, 322);
@@ -573,7 +577,8 @@ public final class Samples {
                 new Event.JobProtected(77),
                 new Event.Conditional(
                         new VolumeVersion(VOLUME, "db", 512, new VolumePolicy(3, 1), LABELS),
-                        new Event.FlattenRequested(VOLUME)));
+                        new Event.FlattenRequested(VOLUME)),
+                new Event.SnapshotLabelled(Map.of("old", "1"), SNAPSHOT_LABELS));
     }
 
     static List<Command> commands() {
@@ -722,8 +727,8 @@ public final class Samples {
                 new Command.ForceRemoveServer(SERVER),
                 new Command.CancelOperation(new UUID(5, 6)),
                 new Command.ProtectJob(77),
-                new Command.IfMatch(
-                        "db", List.of("7-00ff"), new Command.DeleteVolume("db", false)));
+                new Command.IfMatch("db", List.of("7-00ff"), new Command.DeleteVolume("db", false)),
+                new Command.LabelSnapshot("s", new Command.SetLabels("db", LABELS, Set.of("old"))));
     }
 
     private static final ServerReport REPORT =
@@ -885,7 +890,8 @@ public final class Samples {
                 new Ask.Of(new Query.ShowServerPaths(SERVER)),
                 new Ask.Of(new Query.ListUnusedLeases(SERVER)),
                 new Ask.Of(new Query.ListProtectedStores("db")),
-                new Ask.Of(new Query.ReadOlderNews()));
+                new Ask.Of(new Query.ReadOlderNews()),
+                new Ask.Of(new Query.FindSnapshots("d", 9, "db@8", 100)));
     }
 
     static List<Reply> replies() {
@@ -1318,7 +1324,24 @@ public final class Samples {
                         new Answer.ServerPaths(true, List.of("no path"), List.of(SERVER))),
                 new Reply.Answered(new Answer.Stores(List.of("/store"))),
                 new Reply.Answered(
-                        new Answer.TablePart(List.of(new TableRow.ProtectedJob(77)), true)));
+                        new Answer.TablePart(List.of(new TableRow.ProtectedJob(77)), true)),
+                new Reply.Answered(
+                        new Answer.FoundSnapshots(
+                                List.of(
+                                        new FoundSnapshot(
+                                                "db",
+                                                new SnapshotRow(
+                                                        new SnapshotId(9),
+                                                        VOLUME,
+                                                        "s",
+                                                        512,
+                                                        1,
+                                                        List.of()),
+                                                LABELS)),
+                                "db@9")),
+                new Reply.Answered(
+                        new Answer.TablePart(
+                                List.of(new TableRow.LabelledSnapshot(SNAPSHOT_LABELS)), true)));
     }
 
     /** Puts one row into every table. */
@@ -1347,6 +1370,7 @@ public final class Samples {
         tables.table(Schema.SELECTORS).put(SELECTOR.id(), SELECTOR);
         tables.table(Schema.SELECTED).put(VOLUME, SELECTED);
         tables.table(Schema.PROTECTED_JOBS).put(77L, 77L);
+        tables.table(Schema.SNAPSHOT_LABELS).put(SNAPSHOT_LABELS.snapshot(), SNAPSHOT_LABELS);
         tables.table(Schema.OLDER_NEWS)
                 .put(0L, new NewsRow(1, 2, NewsKind.SERVER_GONE, "", "a", "", 0, ""));
         tables.table(Schema.OLDER_NEWS_SLOT).put("next", 1L);

@@ -11,6 +11,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query.ShowVolume;
 import io.ashlar.metadata.api.SnapshotPages;
+import io.ashlar.metadata.model.FoundSnapshot;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -18,6 +19,8 @@ import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.Answers;
 import io.ashlar.ops.action.DeletedSnapshots;
+import io.ashlar.ops.action.LabelledSnapshots;
+import io.ashlar.ops.action.MetadataRequests;
 import io.ashlar.ops.action.RewriteRequest;
 import io.ashlar.ops.action.ScheduleSelectors;
 import io.ashlar.ops.action.SnapshotCreation;
@@ -34,6 +37,7 @@ import io.ashlar.ops.cli.session.CopyProgress;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cli.session.Warnings;
 import io.ashlar.ops.report.DoneReport;
+import io.ashlar.ops.report.LabelsReport;
 import io.ashlar.ops.report.MarkReport;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.SizedSnapshotsReport;
@@ -43,6 +47,8 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalTime;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -106,7 +112,23 @@ final class SnapshotCommands {
                             names = "--deleted",
                             description =
                                     "Lists instead the deleted snapshots that are kept for clones, with those clones.")
-                    boolean deleted) {
+                    boolean deleted,
+            @Option(
+                            names = "--label",
+                            paramLabel = "KEY=VALUE",
+                            description =
+                                    "Lists only snapshots with this label. Repeat it to require several.")
+                    @Nullable List<String> label) {
+        if (label != null) {
+            if (deleted) {
+                throw new StorageException(
+                        ErrorCode.INVALID, "--deleted cannot be combined with --label");
+            }
+            session.print(
+                    session.withClient(
+                            metadata -> labelled(metadata, volume, LabelArguments.pairs(label))));
+            return;
+        }
         session.print(
                 session.<Report>withClient(metadata ->
                         deleted
@@ -129,12 +151,45 @@ final class SnapshotCommands {
         return sized(metadata, SnapshotsReport.of(names, all, Instant.now()), all);
     }
 
+    private static Report labelled(
+            MetadataClient metadata, Optional<String> volume, Map<String, String> labels) {
+        LabelledSnapshots all = new LabelledSnapshots(MetadataRequests.over(metadata));
+        Map<VolumeId, String> names = new HashMap<>();
+        List<SnapshotRow> rows = new ArrayList<>();
+        for (FoundSnapshot found : volume.map(all::ofVolume).orElseGet(() -> all.find("", 0))) {
+            if (found.labels().entrySet().containsAll(labels.entrySet())) {
+                names.put(found.row().volume(), found.volume());
+                rows.add(found.row());
+            }
+        }
+        return sized(metadata, SnapshotsReport.of(names, rows, Instant.now()), rows);
+    }
+
     private static Report sized(
             MetadataClient metadata, SnapshotsReport list, List<SnapshotRow> rows) {
         return SizedSnapshotsReport.of(
                 list,
                 SpaceQueries.volumes(
                         metadata, rows.stream().map(SnapshotRow::volume).distinct().toList()));
+    }
+
+    @Command(
+            name = "label",
+            description = "Sets or removes labels of a snapshot, and prints its labels.")
+    void label(
+            @Parameters(paramLabel = "VOLUME@NAME") SnapshotName name,
+            @Parameters(
+                            paramLabel = "KEY=VALUE",
+                            arity = "0..*",
+                            description = "A label to set, or KEY- to remove one.")
+                    @Nullable List<String> words) {
+        LabelArguments changes = LabelArguments.changes(words == null ? List.of() : words);
+        session.print(
+                new LabelsReport(
+                        name.toString(),
+                        new LabelledSnapshots(session)
+                                .label(name, changes.set(), changes.remove())
+                                .labels()));
     }
 
     @Command(

@@ -4,14 +4,14 @@ import io.ashlar.common.api.Internal;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** A volume's labels, sorted by key. */
+/** The labels of a volume or snapshot, sorted by key. */
 @Internal
 public record LabelsReport(String name, Map<String, String> labels) implements Report {
 
     @Override
     public String text() {
         return labels.isEmpty()
-                ? "volume " + name + " has no labels"
+                ? (name.contains("@") ? "snapshot " : "volume ") + name + " has no labels"
                 : labels.entrySet().stream()
                         .map(label -> label.getKey() + "=" + label.getValue())
                         .collect(Collectors.joining("\n"));

@@ -33,9 +33,9 @@ public record SnapshotsReport(List<Snapshot> snapshots) implements Report {
             String name,
             long id,
             long size,
-            @TextForm(time = true) String at,
+            String at,
             long age,
-            @TextForm(values = {"planned", "taken"}) String state,
+            String state,
             long group,
             long schedule) {
 

@@ -99,6 +99,9 @@ class AccessTest {
             streamEvents pvPVA
             listJobs pvPVA
             getJob pvPVA
+            findSnapshots pvPVA
+            getSnapshotGroup pvPVA
+            changeSnapshotLabels PVA {}
             cancelJob PVA
             """;
 
@@ -139,7 +142,7 @@ class AccessTest {
                                 .replaceAll("\\{(snapshot|backup|node)}", "s")
                                 .replaceAll("\\{(job|device)}", FakeCluster.DEVICE)
                                 .replace("{store}", "main")
-                                .replaceAll("\\{(schedule|selector)}", "999")
+                                .replaceAll("\\{(schedule|selector|group)}", "999")
                                 .replace("{server}", "server-1")
                                 .replace(
                                         "/stream",
@@ -225,7 +228,7 @@ class AccessTest {
                         .filter(probe -> probe.allowed.contains("P"))
                         .filter(probe -> !probe.on("x").equals(probe.on("y")))
                         .toList();
-        assertEquals(31, naming.size());
+        assertEquals(32, naming.size());
         for (Probe probe : naming) {
             ApiClient.Reply reply = tenant.send(probe.on("b-secret"));
             reply.expectProblem(403, "DENIED", "start with 'a-'");

@@ -1,7 +1,11 @@
 package io.ashlar.ops.api;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
+import io.ashlar.ops.api.route.Paging;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -61,5 +65,35 @@ class PlatformRoutesTest {
         conditional.send("DELETE " + DISK + "?snapshots=true").expect(204);
         api.createWithSnapshot("a-1");
         conditional.send("DELETE " + DISK + "?snapshots=true").expect(412);
+    }
+
+    @Test
+    void snapshotsAreListedAcrossVolumesByLabelIdAndGroup() {
+        api.createWithSnapshot("a-10");
+        ApiClient.Reply group =
+                tenant.send("POST /v1/snapshot-groups {'volumes':['a-10','a-1'],'name':'g'}");
+        tenant.send("PATCH " + DISK + "/snapshots/g/labels {'set':{'owner':'x'}}").expect(200);
+
+        assertEquals(
+                List.of("a-1", "a-1", "a-10", "a-10"),
+                tenant.list("/v1/snapshots?limit=1", "volume"));
+        assertEquals(List.of("s", "g"), tenant.list(DISK + "/snapshots", "name"));
+        assertEquals(List.of("g"), tenant.list("/v1/snapshots?label=owner=x&limit=1", "name"));
+        assertEquals(
+                List.of("a-10"),
+                tenant.list("/v1/snapshots?id=" + group.json().at("/snapshots/0/id"), "volume"));
+        assertEquals(List.of("a-10", "a-1"), follow(group).findValuesAsText("volume"));
+        assertEquals(List.of(), tenant.list("/v1/snapshots?prefix=b"));
+        tenant.send(
+                        "GET /v1/snapshots?cursor="
+                                + Paging.page(List.of(), "b-1@0").next().orElseThrow())
+                .expect(400);
+    }
+
+    private JsonNode follow(ApiClient.Reply created) {
+        created.expect(201);
+        return api.admin
+                .send("GET " + created.headers().firstValue("Location").orElseThrow())
+                .expect(200);
     }
 }

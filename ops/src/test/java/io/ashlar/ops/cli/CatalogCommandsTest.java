@@ -37,6 +37,7 @@ class CatalogCommandsTest {
             snapshot clone: CloneSnapshot DeleteVolume
             snapshot create: PlanSnapshots DeleteSnapshot
             snapshot delete: DeleteSnapshot
+            snapshot label: LabelSnapshot
             snapshot revert: StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot
             snapshot schedule: SetSchedule
             snapshot unschedule: RemoveSchedule

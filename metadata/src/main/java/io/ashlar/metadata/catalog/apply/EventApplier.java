@@ -32,6 +32,7 @@ public final class EventApplier {
             case Event.VolumeCreated e -> VolumeChanges.created(tables, e);
             case Event.VolumeGrown e -> VolumeChanges.grown(tables, e);
             case Event.VolumePublished e -> VolumeChanges.published(tables, e);
+            case Event.SnapshotLabelled e -> SnapshotChanges.labelled(tables, e);
             case Event.SnapshotPublished e -> SnapshotChanges.published(tables, e);
             case Event.NvmeAdvertised e -> ServerChanges.nvmeAdvertised(tables, e);
             case Event.VolumeConfigured e -> VolumeChanges.configured(tables, e);

@@ -12,6 +12,7 @@ import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
@@ -110,10 +111,25 @@ final class SnapshotChanges {
         return new Applied(new Answer.Volume(Views.volume(tables, e.volume()).orElseThrow()));
     }
 
+    static ApplyResult labelled(Tables tables, Event.SnapshotLabelled e) {
+        SnapshotKey key = e.next().snapshot();
+        if (tables.snapshots().get(key).filter(row -> !row.deleted()).isEmpty()
+                || !Views.labels(tables, key).equals(e.expected())) {
+            return new Stale("snapshot " + key + " is gone, or was labelled meanwhile");
+        }
+        if (e.next().labels().isEmpty()) {
+            tables.table(Schema.SNAPSHOT_LABELS).remove(key);
+        } else {
+            tables.table(Schema.SNAPSHOT_LABELS).put(key, e.next());
+        }
+        return new Applied(new Answer.Done());
+    }
+
     /** Removes snapshot rows, and records their removal. */
     static void end(Tables tables, List<SnapshotRow> snapshots) {
         for (SnapshotRow row : snapshots) {
             tables.snapshots().remove(row.key());
+            tables.table(Schema.SNAPSHOT_LABELS).remove(row.key());
             tables.planned().remove(row.id());
             EndedSnapshots.add(tables, row.key());
         }

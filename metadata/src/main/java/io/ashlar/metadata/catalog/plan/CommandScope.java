@@ -68,6 +68,10 @@ record CommandScope(Role role, List<String> names, String text) {
                             Role.VOLUMES,
                             List.of(c.newName(), c.name()),
                             "the former names of volume " + c.newName() + " were freed");
+            case Command.LabelSnapshot c ->
+                    volumes(
+                            List.of(c.change().volume()),
+                            "the labels of snapshot " + c.snapshot() + " of %s were changed");
             case Command.SetLabels c ->
                     volumes(List.of(c.volume()), "the labels of %s were changed");
             case Command.DeleteVolume c -> volumes(List.of(c.name()), "%s was deleted");

@@ -17,6 +17,8 @@ import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
+import io.ashlar.metadata.model.SnapshotKey;
+import io.ashlar.metadata.model.SnapshotLabels;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Map;
@@ -24,7 +26,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** Validates the commands that change a volume's name or labels, and turns them into log events. */
+/**
+ * Validates the commands that change a volume's name, or labels, and turns them into log events.
+ */
 final class NamingPlans {
 
     /**
@@ -102,7 +106,29 @@ final class NamingPlans {
 
     static Decision label(TablesView tables, Command.SetLabels c) {
         VolumeRow volume = Views.named(tables, c.volume());
-        Map<String, String> next = labelsAfter(volume, c);
+        Map<String, String> next = checkedLabels(volume.labels(), c);
+        return next.equals(volume.labels())
+                ? unchanged(tables, volume.id())
+                : new Proposed(new Event.VolumeLabelled(volume.id(), volume.labels(), next));
+    }
+
+    static Decision label(TablesView tables, Command.LabelSnapshot c) {
+        SnapshotKey key =
+                SnapshotPlans.snapshot(
+                                tables,
+                                Views.namedOrRetained(tables, c.change().volume()),
+                                c.snapshot())
+                        .key();
+        Map<String, String> before = Views.labels(tables, key);
+        Map<String, String> next = checkedLabels(before, c.change());
+        return next.equals(before)
+                ? new Answered(new Answer.Done())
+                : new Proposed(new Event.SnapshotLabelled(before, new SnapshotLabels(key, next)));
+    }
+
+    private static Map<String, String> checkedLabels(
+            Map<String, String> before, Command.SetLabels c) {
+        Map<String, String> next = labelsAfter(before, c);
         checkLabels(c.set());
         checkLimits(next);
         for (String key : c.set().keySet()) {
@@ -111,13 +137,11 @@ final class NamingPlans {
                         ErrorCode.INVALID, "label '" + key + "' cannot be both set and removed");
             }
         }
-        return next.equals(volume.labels())
-                ? unchanged(tables, volume.id())
-                : new Proposed(new Event.VolumeLabelled(volume.id(), volume.labels(), next));
+        return next;
     }
 
-    static Map<String, String> labelsAfter(VolumeRow volume, Command.SetLabels c) {
-        Map<String, String> next = new TreeMap<>(volume.labels());
+    static Map<String, String> labelsAfter(Map<String, String> before, Command.SetLabels c) {
+        Map<String, String> next = new TreeMap<>(before);
         next.keySet().removeAll(c.remove());
         next.putAll(c.set());
         return next;

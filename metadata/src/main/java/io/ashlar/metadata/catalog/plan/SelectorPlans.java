@@ -169,7 +169,7 @@ final class SelectorPlans {
         }
         if (command instanceof Command.SetLabels c) {
             VolumeRow volume = Views.named(tables, c.volume());
-            Map<String, String> next = NamingPlans.labelsAfter(volume, c);
+            Map<String, String> next = NamingPlans.labelsAfter(volume.labels(), c);
             refuseIfAny(tables, volume, row -> !row.matches(next), "change these labels");
         } else if (command instanceof Command.SetDrilledJob c) {
             checkKeepsBackups(tables, token, c.job());

@@ -12,9 +12,11 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotKey;
+import io.ashlar.metadata.model.SnapshotLabels;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -153,5 +155,13 @@ public final class Views {
      */
     public static boolean allDevicesExist(TablesView tables, List<LocationRow> locations) {
         return locations.stream().allMatch(l -> tables.devices().get(l.device()).isPresent());
+    }
+
+    /** Returns a snapshot's labels. */
+    public static Map<String, String> labels(TablesView tables, SnapshotKey snapshot) {
+        return tables.table(Schema.SNAPSHOT_LABELS)
+                .get(snapshot)
+                .map(SnapshotLabels::labels)
+                .orElse(Map.of());
     }
 }

@@ -12,22 +12,24 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.ops.action.Arguments;
+import io.ashlar.ops.action.LabelledSnapshots;
 import io.ashlar.ops.action.PolicyChange;
 import io.ashlar.ops.action.SnapshotCreation;
 import io.ashlar.ops.action.SnapshotRevert;
 import io.ashlar.ops.action.VolumeCreation;
 import io.ashlar.ops.api.route.Call;
+import io.ashlar.ops.api.route.Located;
+import io.ashlar.ops.api.route.Page;
 import io.ashlar.ops.api.route.Paging;
 import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.report.RevertReport;
-import io.ashlar.ops.report.SnapshotsReport;
-import io.ashlar.ops.report.SnapshotsReport.Snapshot;
 import io.ashlar.ops.report.TextForm;
 import java.time.Duration;
-import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The routes that take, list, clone and delete snapshots, and revert volumes to them. */
 final class SnapshotRoutes {
@@ -42,7 +44,12 @@ final class SnapshotRoutes {
             @JsonPropertyDescription("Up to 100 volumes.") List<String> volumes,
             @JsonPropertyDescription("The name of each volume's snapshot.") String name) {}
 
-    record SnapshotGroup(List<Snapshot> snapshots) {}
+    record SnapshotGroup(List<Snapshot> snapshots) implements Located {
+        @Override
+        public String location() {
+            return "/v1/snapshot-groups/" + snapshots.getFirst().id();
+        }
+    }
 
     record NewClone(
             @TextForm(name = true) String name,
@@ -92,6 +99,29 @@ final class SnapshotRoutes {
                 Route.of("GET " + ONE, "getSnapshot", READ, "Shows a snapshot.")
                         .answers(200, Snapshot.class, SnapshotRoutes::show),
                 Route.of(
+                                "GET /v1/snapshots",
+                                "findSnapshots",
+                                READ,
+                                "Lists the snapshots of all volumes, by volume and then oldest first.")
+                        .with(ListFilters.PREFIX, ListFilters.LABEL, ListFilters.ID)
+                        .lists(Snapshot.class, SnapshotRoutes::find),
+                Route.of(
+                                "GET /v1/snapshot-groups/{group}",
+                                "getSnapshotGroup",
+                                READ,
+                                "Shows the snapshots that remain of a group. Its id is that of its first snapshot.")
+                        .answers(200, SnapshotGroup.class, SnapshotRoutes::showGroup),
+                Route.of(
+                                "PATCH " + ONE + "/labels",
+                                "changeSnapshotLabels",
+                                CHANGE_VOLUMES,
+                                "Adds, replaces or removes labels of a snapshot.")
+                        .answers(
+                                200,
+                                VolumeRoutes.LabelChange.class,
+                                Snapshot.class,
+                                SnapshotRoutes::changeLabels),
+                Route.of(
                                 "DELETE " + ONE,
                                 "deleteSnapshot",
                                 CHANGE_VOLUMES,
@@ -116,18 +146,57 @@ final class SnapshotRoutes {
     }
 
     private static List<Snapshot> all(Call call) {
-        return SnapshotsReport.of(call.cluster().volumeOrRetained(call.volume()), Instant.now())
-                .snapshots();
+        return new LabelledSnapshots(call.cluster())
+                .ofVolume(call.volume()).stream().map(Snapshot::of).toList();
     }
 
     private static Snapshot show(Call call) {
-        SnapshotName name = name(call);
-        return all(call).stream()
-                .filter(row -> row.name().equals(name.snapshot()))
-                .findFirst()
-                .orElseThrow(() ->
-                        new StorageException(
-                                ErrorCode.NOT_FOUND, "there is no snapshot '" + name + "'"));
+        return Snapshot.of(new LabelledSnapshots(call.cluster()).get(name(call)));
+    }
+
+    private static Page<Snapshot> find(Call call) {
+        Paging paging = call.paging();
+        long id = ListFilters.id(call).orElse(0L);
+        Answer.FoundSnapshots page =
+                ListFilters.prefix(call)
+                        .map(prefix ->
+                                call.cluster()
+                                        .ask(
+                                                new Query.FindSnapshots(
+                                                        prefix, id, paging.after(), paging.limit()),
+                                                Answer.FoundSnapshots.class))
+                        .orElseGet(() -> new Answer.FoundSnapshots(List.of(), ""));
+        return Paging.page(
+                page.snapshots().stream()
+                        .filter(found -> ListFilters.hasLabel(call, found.labels()))
+                        .map(Snapshot::of)
+                        .filter(snapshot -> id == 0 || snapshot.id() == id)
+                        .toList(),
+                page.next());
+    }
+
+    private static SnapshotGroup showGroup(Call call) {
+        long id = call.number("group");
+        List<Snapshot> members =
+                new LabelledSnapshots(call.cluster())
+                        .find(call.token().prefix(), id == 0 ? -1 : id).stream()
+                                .map(Snapshot::of)
+                                .filter(snapshot -> snapshot.group() == 0 || snapshot.group() == id)
+                                .sorted(Comparator.comparingLong(Snapshot::id))
+                                .toList();
+        if (members.isEmpty()) {
+            throw new StorageException(ErrorCode.NOT_FOUND, "there is no snapshot group " + id);
+        }
+        return new SnapshotGroup(members);
+    }
+
+    private static Snapshot changeLabels(Call call, VolumeRoutes.LabelChange wanted) {
+        return Snapshot.of(
+                new LabelledSnapshots(call.cluster())
+                        .label(
+                                name(call),
+                                wanted.set().orElse(Map.of()),
+                                Set.copyOf(wanted.remove().orElse(List.of()))));
     }
 
     private static List<Snapshot> take(Call call, List<String> volumes, String name) {
@@ -138,7 +207,7 @@ final class SnapshotRoutes {
                         .toList();
         SnapshotCreation creation = new SnapshotCreation(call.cluster(), TIMEOUT);
         return (call.key().isPresent() ? creation.runRepeatable(names) : creation.run(names))
-                .snapshots();
+                .snapshots().stream().map(row -> Snapshot.of(row, Map.of())).toList();
     }
 
     private static void delete(Call call) {

@@ -47,14 +47,11 @@ import org.slf4j.LoggerFactory;
 final class VolumeRoutes {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeRoutes.class);
 
-    private static final Parameter PREFIX =
-            Parameter.text("prefix", "Lists only names that start with this.");
     private static final Parameter HEALTH =
             Parameter.text(
                     "health",
                     "Lists only volumes that are `healthy`, `degraded` or `unavailable`.");
-    private static final Parameter LABEL =
-            Parameter.text("label", "Lists only volumes with this label: `KEY` or `KEY=VALUE`.");
+
     private static final Parameter FORCE =
             Parameter.flag("force", "Deletes it even while it is attached or published.");
     private static final Parameter SNAPSHOTS =
@@ -111,7 +108,7 @@ final class VolumeRoutes {
     List<Route> routes() {
         return List.of(
                 Route.of("GET /v1/volumes", "listVolumes", READ, "Lists volumes by name.")
-                        .with(PREFIX, HEALTH, LABEL)
+                        .with(ListFilters.PREFIX, HEALTH, ListFilters.LABEL)
                         .lists(Volume.class, VolumeRoutes::list),
                 Route.of(
                                 "POST /v1/volumes",
@@ -184,14 +181,13 @@ final class VolumeRoutes {
 
     private static Page<Volume> list(Call call) {
         Paging paging = call.paging();
-        String wanted = call.text(PREFIX).orElse("");
-        String own = call.token().prefix();
-        if (!wanted.startsWith(own) && !own.startsWith(wanted)) {
+        Optional<String> prefix = ListFilters.prefix(call);
+        if (prefix.isEmpty()) {
             return Paging.page(List.of(), "");
         }
         VolumeSelection selection =
                 new VolumeSelection(
-                        call.sees(wanted) ? wanted : own,
+                        prefix.get(),
                         call.text(HEALTH).map(VolumeRoutes::state),
                         paging.after(),
                         paging.limit());
@@ -199,8 +195,7 @@ final class VolumeRoutes {
                 call.cluster().ask(new Query.ListVolumes(true, selection), Answer.Volumes.class);
         return Paging.page(
                 Volume.of(call.cluster(), page).stream()
-                        .filter(volume ->
-                                call.text(LABEL).stream().allMatch(label -> has(volume, label)))
+                        .filter(volume -> ListFilters.hasLabel(call, volume.labels()))
                         .toList(),
                 page.next());
     }
@@ -213,13 +208,6 @@ final class VolumeRoutes {
                         new StorageException(
                                 ErrorCode.INVALID,
                                 "parameter 'health' must be healthy, degraded or unavailable"));
-    }
-
-    private static boolean has(Volume volume, String label) {
-        String[] parts = label.split("=", 2);
-        return parts.length == 1
-                ? volume.labels().containsKey(label)
-                : parts[1].equals(volume.labels().get(parts[0]));
     }
 
     private static Volume show(Call call) {

@@ -1,0 +1,45 @@
+package io.ashlar.ops.api.resource;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.ops.api.route.Call;
+import io.ashlar.ops.api.route.Parameter;
+import java.util.Map;
+import java.util.Optional;
+
+/** The parameters that filter the lists of volumes and of snapshots. */
+final class ListFilters {
+    static final Parameter PREFIX =
+            Parameter.text("prefix", "Selects the volumes whose names start with this.");
+    static final Parameter LABEL =
+            Parameter.text("label", "Lists only items with this label: `KEY` or `KEY=VALUE`.");
+    static final Parameter ID = Parameter.text("id", "Lists only the item with this id.");
+
+    private ListFilters() {}
+
+    /** Returns the longer of the requested prefix and the token's; empty if no name has both. */
+    static Optional<String> prefix(Call call) {
+        String wanted = call.text(PREFIX).orElse("");
+        return call.sees(wanted)
+                ? Optional.of(wanted)
+                : Optional.of(call.token().prefix()).filter(own -> own.startsWith(wanted));
+    }
+
+    static boolean hasLabel(Call call, Map<String, String> labels) {
+        return call.text(LABEL)
+                .map(label -> label.split("=", 2))
+                .map(parts ->
+                        parts.length == 1
+                                ? labels.containsKey(parts[0])
+                                : parts[1].equals(labels.get(parts[0])))
+                .orElse(true);
+    }
+
+    static Optional<Long> id(Call call) {
+        if (call.text(ID).filter(id -> !id.matches("[1-9]\\d{0,17}")).isPresent()) {
+            throw new StorageException(
+                    ErrorCode.INVALID, "parameter 'id' must be a positive number");
+        }
+        return call.text(ID).map(Long::parseLong);
+    }
+}
