@@ -41,6 +41,7 @@ import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeCondition;
+import io.ashlar.metadata.model.VolumeContent;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeUsage;
@@ -776,6 +777,15 @@ public sealed interface Answer {
         /** Copies the list. */
         public FoundSnapshots {
             snapshots = List.copyOf(snapshots);
+        }
+    }
+
+    /** The contents of those volumes that exist. */
+    @Internal
+    record Contents(List<VolumeContent> volumes) implements Answer {
+        /** Copies the list. */
+        public Contents {
+            volumes = List.copyOf(volumes);
         }
     }
 }

@@ -505,4 +505,16 @@ public sealed interface Query {
      */
     @Internal
     record FindSnapshots(String prefix, long id, String after, int most) implements Query {}
+
+    /**
+     * Asks for the parents and the used bytes of at most {@link VolumePages#PAGE} volumes. The
+     * answer is {@link Answer.Contents}.
+     */
+    @Internal
+    record ShowContents(List<VolumeId> volumes) implements Query {
+        /** Copies the list. */
+        public ShowContents {
+            volumes = List.copyOf(volumes);
+        }
+    }
 }

@@ -115,6 +115,7 @@ public final class Reader {
             case Query.ListServers q -> servers(tables, group, q.details());
             case Query.ShowSpace q -> ServerSpace.answer(tables, group.view(), q.server());
             case Query.ShowUsage q -> UsageLists.answer(tables, group.view(), q);
+            case Query.ShowContents q -> UsageLists.answer(tables, group.view(), q);
             case Query.ShowVolumeUsage q -> UsageLists.answer(tables, group.view(), q);
             case Query.ReportSizes _, Query.ReportPaths _ ->
                     new Answer.Done(); // the caller records it

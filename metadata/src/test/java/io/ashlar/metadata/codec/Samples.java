@@ -118,6 +118,7 @@ import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.UnlistedMirror;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeCondition;
+import io.ashlar.metadata.model.VolumeContent;
 import io.ashlar.metadata.model.VolumeExtent;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeHealth;
@@ -891,7 +892,8 @@ public final class Samples {
                 new Ask.Of(new Query.ListUnusedLeases(SERVER)),
                 new Ask.Of(new Query.ListProtectedStores("db")),
                 new Ask.Of(new Query.ReadOlderNews()),
-                new Ask.Of(new Query.FindSnapshots("d", 9, "db@8", 100)));
+                new Ask.Of(new Query.FindSnapshots("d", 9, "db@8", 100)),
+                new Ask.Of(new Query.ShowContents(List.of(VOLUME))));
     }
 
     static List<Reply> replies() {
@@ -1341,7 +1343,9 @@ public final class Samples {
                                 "db@9")),
                 new Reply.Answered(
                         new Answer.TablePart(
-                                List.of(new TableRow.LabelledSnapshot(SNAPSHOT_LABELS)), true)));
+                                List.of(new TableRow.LabelledSnapshot(SNAPSHOT_LABELS)), true)),
+                new Reply.Answered(
+                        new Answer.Contents(List.of(new VolumeContent(VOLUME, "base@s", -1)))));
     }
 
     /** Puts one row into every table. */

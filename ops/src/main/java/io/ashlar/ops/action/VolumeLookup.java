@@ -2,9 +2,13 @@ package io.ashlar.ops.action;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.VolumeSelection;
+import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.VolumeReference;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.List;
 import java.util.Optional;
@@ -48,6 +52,31 @@ public final class VolumeLookup {
                     .filter(view -> view.volume().name().equals(reference.get().name()));
         }
         return read(new Query.ShowVolume(text, /* retained= */ true)).or(() -> formerOwner(text));
+    }
+
+    /**
+     * Lists the volume with this id and its health, if it exists and is among the selected ones.
+     */
+    public Answer.Volumes withId(VolumeId id, VolumeSelection among) {
+        while (true) {
+            Optional<VolumeRow> row =
+                    read(new Query.ReadVolume(id))
+                            .map(VolumeView::volume)
+                            .filter(volume ->
+                                    !volume.deleted() && !DrillVolume.isName(volume.name()));
+            if (row.isEmpty()) {
+                return new Answer.Volumes(List.of());
+            }
+            Answer.Volumes named =
+                    metadata.ask(
+                            new Query.ListVolumes(true, VolumeSelection.named(row.get().name())),
+                            Answer.Volumes.class);
+            if (named.names().containsKey(id)) { // otherwise it was renamed in between
+                return among.has(named.volumes().getFirst(), named.healthOf(0))
+                        ? new Answer.Volumes(named.volumes(), named.health(), "")
+                        : new Answer.Volumes(List.of());
+            }
+        }
     }
 
     /** Returns the deleted volumes that are kept only for clones. No list of names has them. */

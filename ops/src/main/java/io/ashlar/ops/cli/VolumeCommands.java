@@ -6,6 +6,7 @@ import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.DeleteVolume;
 import io.ashlar.metadata.api.MetadataClient;
@@ -34,6 +35,7 @@ import io.ashlar.ops.action.VolumeFlatten;
 import io.ashlar.ops.action.VolumeGrowth;
 import io.ashlar.ops.action.VolumeHandover;
 import io.ashlar.ops.action.VolumeLabels;
+import io.ashlar.ops.action.VolumeLookup;
 import io.ashlar.ops.action.VolumeOverride;
 import io.ashlar.ops.action.VolumePolicyChange;
 import io.ashlar.ops.action.VolumePublication;
@@ -175,11 +177,21 @@ final class VolumeCommands {
                                     "Lists only volumes with this label. Repeat it to require several.")
                     @Nullable List<String> label,
             @Option(
+                            names = "--id",
+                            paramLabel = "N",
+                            description = "Lists only the volume with this id.")
+                    Optional<Long> id,
+            @Option(
                             names = "--deleted",
                             description =
                                     "Lists instead the deleted volumes that still take space, because their snapshots were kept or have clones.")
                     boolean deleted) {
         Map<String, String> labels = LabelArguments.pairs(label == null ? List.of() : label);
+        if (id.isPresent() && (id.get() < 1 || deleted || !labels.isEmpty())) {
+            throw new StorageException(
+                    ErrorCode.INVALID,
+                    "--id must be positive, and cannot be combined with --deleted or --label");
+        }
         if (deleted) {
             if (!labels.isEmpty()) {
                 throw new StorageException(
@@ -198,7 +210,12 @@ final class VolumeCommands {
         }
         VolumeSelection wanted = new VolumeSelection(prefix, state, after, limit.orElse(0));
         Function<MetadataClient, VolumePages> pages =
-                metadata -> new VolumeLabels(metadata).having(labels);
+                metadata ->
+                        id.isPresent()
+                                ? new VolumePages(_ ->
+                                        new VolumeLookup(MetadataRequests.over(metadata))
+                                                .withId(new VolumeId(id.get()), wanted))
+                                : new VolumeLabels(metadata).having(labels);
         if (session.format() == OutputFormat.JSON) {
             session.withClient(metadata -> streamJson(metadata, pages.apply(metadata), wanted));
         } else if (watch) {

@@ -96,4 +96,18 @@ class PlatformRoutesTest {
                 .send("GET " + created.headers().firstValue("Location").orElseThrow())
                 .expect(200);
     }
+
+    @Test
+    void aVolumeIsFoundByIdAndNamesItsParent() {
+        JsonNode clone =
+                tenant.send("POST " + DISK + "/snapshots/s/clone {'name':'a-2'}").expect(201);
+        String byId = "/v1/volumes?id=" + clone.get("id");
+        tenant.send("POST " + DISK + "/rename {'name':'a-base'}").expect(200);
+        assertEquals(List.of("a-base@s"), tenant.list(byId, "parent"));
+
+        api.admin.send("POST /v1/volumes/a-2/rename {'name':'b-2'}").expect(200);
+        assertEquals(List.of(), tenant.list(byId));
+        assertEquals(List.of("b-2"), api.admin.list(byId, "name"));
+        tenant.send("GET /v1/volumes?id=x").expect(400);
+    }
 }

@@ -4,6 +4,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.ProjectedDeletion;
 import io.ashlar.metadata.catalog.rules.Refusal;
@@ -12,6 +13,7 @@ import io.ashlar.metadata.catalog.rules.VolumeNames;
 import io.ashlar.metadata.catalog.rules.VolumeSpace;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeContent;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeUsage;
 import io.ashlar.metadata.table.TablesView;
@@ -83,6 +85,24 @@ public final class UsageLists {
                         .filter(id -> tables.volumes().get(id).isPresent())
                         .map(accounts::volume)
                         .map(volume -> usage(tables, accounts, volume, volume.snapshots()))
+                        .toList());
+    }
+
+    /** Answers with the few figures that a list of volumes shows. */
+    public static Answer answer(TablesView tables, LeaderView leader, Query.ShowContents q) {
+        SpaceAccounts accounts = SpaceAccounts.of(tables, leader.reports());
+        return new Answer.Contents(
+                q.volumes().stream()
+                        .limit(VolumePages.PAGE)
+                        .filter(id -> tables.volumes().get(id).isPresent())
+                        .map(accounts::volume)
+                        .map(volume ->
+                                new VolumeContent(
+                                        volume.row().id(),
+                                        volume.row().origin().isPresent()
+                                                ? parent(tables, volume)
+                                                : "",
+                                        volume.known() ? volume.data(true, _ -> false) : -1))
                         .toList());
     }
 

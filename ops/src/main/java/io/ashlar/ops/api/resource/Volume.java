@@ -3,13 +3,16 @@ package io.ashlar.ops.api.resource;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.VolumeCondition;
+import io.ashlar.metadata.model.VolumeContent;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeVersion;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Located;
 import io.ashlar.ops.api.route.Tagged;
 import io.ashlar.ops.explain.Conditions;
@@ -20,8 +23,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
-/** A volume, as the API shows it. It names no other volume. */
+/** A volume, as the API shows it. It names no volume outside the token's prefix. */
 record Volume(
         String name,
         @JsonPropertyDescription("Never changes, and is never reused.") long id,
@@ -46,16 +50,23 @@ record Volume(
                 Optional<String> rewrite,
         @JsonPropertyDescription(
                         "The value for `If-Match`. It changes with the id, name, size, policy and labels.")
-                String etag)
+                String etag,
+        @JsonPropertyDescription(
+                        "The data that it stores, for one mirror, without snapshots and its parent's data. Absent while unknown, and in the answer to a change.")
+                Optional<Long> usedBytes,
+        @JsonPropertyDescription(
+                        "The snapshot on which it depends, as `VOLUME@NAME`, if the token may see it. Absent in the answer to a change.")
+                Optional<String> parent)
         implements Located, Tagged {
 
     static Volume of(VolumeView view) {
-        return of(view.volume(), Optional.empty(), Optional.empty());
+        return of(view.volume(), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** Describes listed volumes with their health. */
-    static List<Volume> of(MetadataClient metadata, Answer.Volumes listed) {
-        Map<VolumeId, VolumeCondition> conditions = Conditions.of(metadata::ask, listed);
+    static List<Volume> of(Call call, Answer.Volumes listed) {
+        Map<VolumeId, VolumeContent> contents = contents(call, listed);
+        Map<VolumeId, VolumeCondition> conditions = Conditions.of(call.cluster()::ask, listed);
         List<Volume> volumes = new ArrayList<>();
         for (VolumeRow row : listed.volumes()) {
             Optional<VolumeCondition> condition = Optional.ofNullable(conditions.get(row.id()));
@@ -63,6 +74,7 @@ record Volume(
             volumes.add(
                     of(
                             row,
+                            Optional.ofNullable(contents.get(row.id())),
                             condition.map(VolumeCondition::counts).or(() -> health),
                             Optional.of(ConditionReport.of(condition))));
         }
@@ -70,7 +82,10 @@ record Volume(
     }
 
     private static Volume of(
-            VolumeRow row, Optional<VolumeHealth> health, Optional<ConditionReport> condition) {
+            VolumeRow row,
+            Optional<VolumeContent> content,
+            Optional<VolumeHealth> health,
+            Optional<ConditionReport> condition) {
         return new Volume(
                 row.name(),
                 row.id().value(),
@@ -85,7 +100,25 @@ record Volume(
                         known.state(row.policy().mirrors()).name().toLowerCase(Locale.ROOT)),
                 condition,
                 RewriteRow.describe(row),
-                "\"" + VolumeVersion.of(row).tag() + "\"");
+                "\"" + VolumeVersion.of(row).tag() + "\"",
+                content.map(VolumeContent::dataBytes).filter(bytes -> bytes >= 0),
+                content.map(VolumeContent::parent).filter(name -> !name.isEmpty()));
+    }
+
+    private static Map<VolumeId, VolumeContent> contents(Call call, Answer.Volumes listed) {
+        Query query = new Query.ShowContents(listed.volumes().stream().map(VolumeRow::id).toList());
+        return Rejections.ifSupported(
+                        () -> call.cluster().ask(query, Answer.Contents.class).volumes())
+                .orElse(List.of())
+                .stream()
+                .collect(
+                        Collectors.toMap(
+                                VolumeContent::id,
+                                row ->
+                                        call.sees(row.parent())
+                                                ? row
+                                                : new VolumeContent(
+                                                        row.id(), "", row.dataBytes())));
     }
 
     @Override

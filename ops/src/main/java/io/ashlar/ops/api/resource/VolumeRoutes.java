@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
@@ -23,6 +24,7 @@ import io.ashlar.ops.action.VolumeFlatten;
 import io.ashlar.ops.action.VolumeGrowth;
 import io.ashlar.ops.action.VolumeHandover;
 import io.ashlar.ops.action.VolumeLabels;
+import io.ashlar.ops.action.VolumeLookup;
 import io.ashlar.ops.action.VolumePolicyChange;
 import io.ashlar.ops.action.VolumeRename;
 import io.ashlar.ops.api.route.Call;
@@ -108,7 +110,7 @@ final class VolumeRoutes {
     List<Route> routes() {
         return List.of(
                 Route.of("GET /v1/volumes", "listVolumes", READ, "Lists volumes by name.")
-                        .with(ListFilters.PREFIX, HEALTH, ListFilters.LABEL)
+                        .with(ListFilters.PREFIX, HEALTH, ListFilters.LABEL, ListFilters.ID)
                         .lists(Volume.class, VolumeRoutes::list),
                 Route.of(
                                 "POST /v1/volumes",
@@ -192,9 +194,17 @@ final class VolumeRoutes {
                         paging.after(),
                         paging.limit());
         Answer.Volumes page =
-                call.cluster().ask(new Query.ListVolumes(true, selection), Answer.Volumes.class);
+                ListFilters.id(call)
+                        .map(id ->
+                                new VolumeLookup(call.cluster())
+                                        .withId(new VolumeId(id), selection))
+                        .orElseGet(() ->
+                                call.cluster()
+                                        .ask(
+                                                new Query.ListVolumes(true, selection),
+                                                Answer.Volumes.class));
         return Paging.page(
-                Volume.of(call.cluster(), page).stream()
+                Volume.of(call, page).stream()
                         .filter(volume -> ListFilters.hasLabel(call, volume.labels()))
                         .toList(),
                 page.next());
@@ -217,7 +227,7 @@ final class VolumeRoutes {
                         .ask(
                                 new Query.ListVolumes(true, VolumeSelection.named(name)),
                                 Answer.Volumes.class);
-        return Volume.of(call.cluster(), found).stream()
+        return Volume.of(call, found).stream()
                 .filter(volume -> volume.name().equals(name))
                 .findFirst()
                 .orElseThrow(() ->
