@@ -1,9 +1,12 @@
 package io.ashlar.ops.cli;
 
 import io.ashlar.metadata.api.Query;
+import io.ashlar.ops.action.PoolCapacity;
 import io.ashlar.ops.action.SpaceQueries;
 import io.ashlar.ops.cli.session.OutputFormat;
 import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.report.Report;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -45,6 +48,12 @@ final class DfCommand implements Runnable {
                     "Continues the list of volumes at the cursor that the previous page printed.")
     private String after = "";
 
+    @Option(
+            names = "--mirrors",
+            paramLabel = "N",
+            description = "Shows only the totals, in bytes of data for volumes with N mirrors.")
+    private Optional<Integer> mirrors = Optional.empty();
+
     @Option(names = "--json", description = "The same as '-o json'.")
     private boolean json;
 
@@ -56,8 +65,11 @@ final class DfCommand implements Runnable {
     public void run() {
         session.format(json ? OutputFormat.JSON : session.format());
         session.print(
-                session.withClient(metadata ->
-                        SpaceQueries.page(
-                                metadata, new Query.ShowUsage(prefix, deviceClass, after, limit))));
+                session.<Report>withClient(metadata ->
+                        mirrors.isPresent()
+                                ? PoolCapacity.ask(metadata, prefix, mirrors.get(), deviceClass)
+                                : SpaceQueries.page(
+                                        metadata,
+                                        new Query.ShowUsage(prefix, deviceClass, after, limit))));
     }
 }

@@ -99,6 +99,7 @@ class AccessTest {
             streamEvents pvPVA
             listJobs pvPVA
             getJob pvPVA
+            getCapacity pvPVA
             findSnapshots pvPVA
             getSnapshotGroup pvPVA
             changeSnapshotLabels PVA {}

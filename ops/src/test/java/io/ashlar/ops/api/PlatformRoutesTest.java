@@ -1,6 +1,7 @@
 package io.ashlar.ops.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.metadata.model.Quota;
@@ -109,5 +110,20 @@ class PlatformRoutesTest {
         assertEquals(List.of(), tenant.list(byId));
         assertEquals(List.of("b-2"), api.admin.list(byId, "name"));
         tenant.send("GET /v1/volumes?id=x").expect(400);
+    }
+
+    @Test
+    void capacityCountsOneMirrorOfTheTokensVolumes() {
+        JsonNode pool = tenant.send("GET /v1/capacity").expect(200);
+        assertEquals(1 << 20, pool.get("provisionedBytes").asLong());
+        assertFalse(pool.has("freeBytes"), "no device has reported");
+        assertEquals(
+                0,
+                tenant.send("GET /v1/capacity?prefix=a-new-")
+                        .expect(200)
+                        .get("usedBytes")
+                        .asLong());
+        tenant.send("GET /v1/capacity?prefix=b-").expect(403);
+        tenant.send("GET /v1/capacity?mirrors=0").expect(400);
     }
 }

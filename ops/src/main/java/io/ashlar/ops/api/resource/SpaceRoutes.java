@@ -3,11 +3,14 @@ package io.ashlar.ops.api.resource;
 import static io.ashlar.ops.api.route.Access.READ;
 
 import io.ashlar.metadata.api.Query;
+import io.ashlar.ops.action.PolicyChange;
+import io.ashlar.ops.action.PoolCapacity;
 import io.ashlar.ops.action.SpaceQueries;
 import io.ashlar.ops.api.route.Access;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Parameter;
 import io.ashlar.ops.api.route.Route;
+import io.ashlar.ops.report.CapacityReport;
 import io.ashlar.ops.report.SpaceReport;
 import io.ashlar.ops.report.VolumeSpaceReport;
 import java.util.List;
@@ -33,6 +36,14 @@ final class SpaceRoutes {
                     "The maximum number of volumes, from 0 to %d. The default is %d."
                             .formatted(Query.ShowUsage.MAX_VOLUMES, DEFAULT_LIMIT));
 
+    private static final Parameter MIRRORS =
+            new Parameter(
+                    "mirrors",
+                    "integer",
+                    "The number of mirrors of the pool's volumes. The default is 3.");
+    private static final Parameter POOL_CLASS =
+            Parameter.text("deviceClass", "The class of the pool's devices. By default, any.");
+
     private SpaceRoutes() {}
 
     static List<Route> routes() {
@@ -45,6 +56,13 @@ final class SpaceRoutes {
                         .with(PREFIX, CLASS, CURSOR, LIMIT)
                         .answers(200, SpaceReport.class, SpaceRoutes::space),
                 Route.of(
+                                "GET /v1/capacity",
+                                "getCapacity",
+                                READ,
+                                "Shows the usable, used and provisioned bytes of the volumes with a prefix, counted for one mirror.")
+                        .with(PREFIX, MIRRORS, POOL_CLASS)
+                        .answers(200, CapacityReport.class, SpaceRoutes::capacity),
+                Route.of(
                                 "GET /v1/volumes/{volume}/space",
                                 "getVolumeSpace",
                                 READ,
@@ -54,11 +72,7 @@ final class SpaceRoutes {
 
     private static SpaceReport space(Call call) {
         String own = call.token().prefix();
-        String prefix =
-                call.text(PREFIX)
-                        .filter(wanted -> !own.startsWith(wanted))
-                        .map(call::volume)
-                        .orElse(own);
+        String prefix = prefix(call);
         call.text(CLASS).ifPresent(_ -> Access.READ_CLUSTER.check(call.token()));
         SpaceReport all =
                 SpaceQueries.page(
@@ -80,5 +94,21 @@ final class SpaceRoutes {
                 SpaceQueries.volume(
                         call.cluster(), call.cluster().volumeOrRetained(call.volume()).volume());
         return new VolumeSpaceReport(space.volume().seenBy(call::sees), space.snapshots());
+    }
+
+    private static CapacityReport capacity(Call call) {
+        return PoolCapacity.ask(
+                call.cluster(),
+                prefix(call),
+                call.text(MIRRORS).map(Integer::parseInt).orElse(PolicyChange.DEFAULT.mirrors()),
+                call.text(POOL_CLASS).orElse(""));
+    }
+
+    private static String prefix(Call call) {
+        String own = call.token().prefix();
+        return call.text(PREFIX)
+                .filter(wanted -> !own.startsWith(wanted))
+                .map(call::volume)
+                .orElse(own);
     }
 }
