@@ -29,6 +29,7 @@ import io.ashlar.ops.action.KeyRewrap;
 import io.ashlar.ops.action.MetadataRequests;
 import io.ashlar.ops.action.PolicyChange;
 import io.ashlar.ops.action.SpaceQueries;
+import io.ashlar.ops.action.VolumeClone;
 import io.ashlar.ops.action.VolumeCreation;
 import io.ashlar.ops.action.VolumeDeletion;
 import io.ashlar.ops.action.VolumeFlatten;
@@ -70,6 +71,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -137,6 +139,36 @@ final class VolumeCommands {
                             .formatted(name));
         }
         session.print(VolumeReport.of(created));
+    }
+
+    @Command(
+            name = "clone",
+            description =
+                    "Creates a volume from the current content of another, which may be in use. It inherits the parent's policy.")
+    void clone(
+            @Parameters(paramLabel = "NAME") String source,
+            @Parameters(paramLabel = "NEW") String name,
+            @Option(
+                            names = "--size",
+                            defaultValue = "0",
+                            paramLabel = "SIZE",
+                            description = "The clone's size, if it is to be larger.")
+                    ByteSize size,
+            @Mixin PolicyOptions policy) {
+        VolumePolicy wanted = policy.of(session.volume(source).volume().policy());
+        VolumeView clone =
+                session.withClient(metadata ->
+                        new VolumeClone(metadata, source, name)
+                                .run(
+                                        UUID.randomUUID(),
+                                        snapshot ->
+                                                new VolumeCreation(MetadataRequests.over(metadata))
+                                                        .createClone(
+                                                                snapshot,
+                                                                name,
+                                                                size.bytes(),
+                                                                wanted)));
+        session.print(VolumeReport.of(clone));
     }
 
     @Command(

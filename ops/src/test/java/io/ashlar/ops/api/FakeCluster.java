@@ -46,6 +46,7 @@ final class FakeCluster implements MetadataClient {
     private final Catalog catalog =
             new Catalog(new ClusterId(new UUID(1, 2)), Duration.ofSeconds(2), now::get);
     private boolean losesNextReply;
+    private int commandsUntilOutage = Integer.MAX_VALUE;
     private final Set<Class<? extends Query>> failing = new HashSet<>();
 
     FakeCluster() {
@@ -103,6 +104,11 @@ final class FakeCluster implements MetadataClient {
         losesNextReply = true;
     }
 
+    /** Applies only this many further commands, as if their sender died then. */
+    synchronized void failAfter(int commands) {
+        commandsUntilOutage = commands;
+    }
+
     /** Does not answer the next query of this type. */
     synchronized void failNext(Class<? extends Query> type) {
         failing.add(type);
@@ -120,6 +126,9 @@ final class FakeCluster implements MetadataClient {
 
     @Override
     public synchronized Answer submit(Command command) {
+        if (commandsUntilOutage-- <= 0) {
+            throw new StorageException(ErrorCode.UNAVAILABLE, "no answer");
+        }
         Answer answer = catalog.submit(command);
         takeSnapshots(
                 catalog.tables().snapshots().rows().stream().filter(row -> !row.taken()).toList());

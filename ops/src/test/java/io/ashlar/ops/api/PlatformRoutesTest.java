@@ -12,6 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the drivers of virtual machine platforms need from the API. */
 class PlatformRoutesTest {
@@ -125,5 +127,23 @@ class PlatformRoutesTest {
                         .asLong());
         tenant.send("GET /v1/capacity?prefix=b-").expect(403);
         tenant.send("GET /v1/capacity?mirrors=0").expect(400);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1,k,201", "2,k,201", "3,k,201", "2,new,201", "3,new,409"})
+    void repeatingAnInterruptedCloneLeavesNoSnapshot(int commands, String key, int status) {
+        String clone = "POST " + DISK + "/clone {'name':'a-2'}";
+        api.cluster.failAfter(commands);
+        tenant.withKey("k").send(clone).expect(503);
+        api.cluster.failAfter(Integer.MAX_VALUE);
+        tenant.send("POST " + DISK + "/grow {'size':2097152}").expect(200);
+
+        JsonNode answer = tenant.withKey(key).send(clone).expect(status);
+
+        assertEquals(List.of("a-1", "a-2"), tenant.list("/v1/volumes", "name"));
+        assertEquals(List.of("s"), tenant.list("/v1/snapshots", "name"));
+        if (key.equals("new") && status == 201) {
+            assertEquals(2 << 20, answer.get("size").asLong(), "it used the old snapshot");
+        }
     }
 }

@@ -21,6 +21,7 @@ class CatalogCommandsTest {
     /** Each line has a command, a colon, and its catalog commands. */
     private static final String SUBMITTING =
             """
+            volume clone: PlanSnapshots CloneSnapshot DeleteSnapshot
             volume create: CreateVolume DeleteVolume
             volume delete: DeleteVolume
             volume flatten: FlattenVolume

@@ -10,12 +10,15 @@ import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.Arguments;
 import io.ashlar.ops.action.LabelledSnapshots;
 import io.ashlar.ops.action.PolicyChange;
 import io.ashlar.ops.action.SnapshotCreation;
 import io.ashlar.ops.action.SnapshotRevert;
+import io.ashlar.ops.action.VolumeClone;
 import io.ashlar.ops.action.VolumeCreation;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Located;
@@ -30,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 
 /** The routes that take, list, clone and delete snapshots, and revert volumes to them. */
 final class SnapshotRoutes {
@@ -132,7 +136,17 @@ final class SnapshotRoutes {
                                 "cloneSnapshot",
                                 CHANGE_VOLUMES,
                                 "Creates a volume from a snapshot. It inherits the parent's policy.")
-                        .answers(201, NewClone.class, Volume.class, SnapshotRoutes::createClone),
+                        .answers(
+                                201,
+                                NewClone.class,
+                                Volume.class,
+                                (call, wanted) -> Volume.of(createClone(call, name(call), wanted))),
+                Route.of(
+                                "POST /v1/volumes/{volume}/clone",
+                                "cloneVolume",
+                                CHANGE_VOLUMES,
+                                "Creates a volume from the current content of another. It inherits the parent's policy, and leaves no snapshot behind.")
+                        .answers(201, NewClone.class, Volume.class, SnapshotRoutes::cloneVolume),
                 Route.of(
                                 "POST " + ONE + "/revert",
                                 "revertVolume",
@@ -218,7 +232,15 @@ final class SnapshotRoutes {
                         Answer.Done.class);
     }
 
-    private static Volume createClone(Call call, NewClone wanted) {
+    private static Volume cloneVolume(Call call, NewClone wanted) {
+        return Volume.of(
+                new VolumeClone(call.clusterWithoutKey(), call.volume(), call.volume(wanted.name))
+                        .run(
+                                call.key().map(RequestKey::id).orElseGet(UUID::randomUUID),
+                                snapshot -> createClone(call, snapshot, wanted)));
+    }
+
+    private static VolumeView createClone(Call call, SnapshotName snapshot, NewClone wanted) {
         String name = call.volume(wanted.name);
         VolumePolicy parent = parentPolicy(call);
         VolumePolicy inherited =
@@ -226,15 +248,12 @@ final class SnapshotRoutes {
                         .flatMap(Policy::mirrors)
                         .map(count -> Arguments.checked(() -> parent.withMirrors(count)))
                         .orElse(parent);
-        return Volume.of(
-                new VolumeCreation(call.cluster(), call.labels(wanted.labels))
-                        .createClone(
-                                name(call),
-                                name,
-                                wanted.size.orElse(0L),
-                                wanted.policy
-                                        .map(policy -> policy.applyTo(inherited))
-                                        .orElse(inherited)));
+        return new VolumeCreation(call.cluster(), call.labels(wanted.labels))
+                .createClone(
+                        snapshot,
+                        name,
+                        wanted.size.orElse(0L),
+                        wanted.policy.map(policy -> policy.applyTo(inherited)).orElse(inherited));
     }
 
     /** A missing parent is left to the metadata group, which may know the request's key. */
