@@ -47,6 +47,17 @@ public final class SnapshotRevert {
                         new Content(wanted, progress), request, new OverwritePolicy(force, true)));
     }
 
+    /**
+     * Deletes the snapshot of the previous content after a revert, which needed it as the way back.
+     */
+    public static RevertReport deletePrevious(MetadataRequests cluster, RevertReport done) {
+        // A revert that only undid an interrupted rewrite has taken no snapshot.
+        SnapshotName.of(done.before())
+                .filter(_ -> !done.before().equals(done.snapshot()))
+                .ifPresent(new SnapshotDeletion(cluster)::run);
+        return new RevertReport(done.snapshot(), done.bytes(), "");
+    }
+
     /** Finishes an interrupted revert of this volume. */
     public RevertReport finish(VolumeRewrite rewrite, RewriteRow row, boolean force) {
         SnapshotSource wanted =

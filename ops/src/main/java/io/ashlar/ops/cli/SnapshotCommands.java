@@ -40,6 +40,7 @@ import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.LabelsReport;
 import io.ashlar.ops.report.MarkReport;
 import io.ashlar.ops.report.Report;
+import io.ashlar.ops.report.RevertReport;
 import io.ashlar.ops.report.SizedSnapshotsReport;
 import io.ashlar.ops.report.SnapshotsReport;
 import io.ashlar.ops.report.VolumeReport;
@@ -389,7 +390,12 @@ final class SnapshotCommands {
                             description =
                                     "Reverts the volume even while clients are attached. They are disconnected, and a mounted file"
                                             + " system will be corrupted.")
-                    boolean force) {
+                    boolean force,
+            @Option(
+                            names = "--delete-previous",
+                            description =
+                                    "Deletes the snapshot of the previous content once the revert has succeeded.")
+                    boolean deletePrevious) {
         if (!yes
                 && !confirmation.confirm(
                         "Revert volume '" + name.volume() + "' to '" + name + "'?")) {
@@ -397,9 +403,10 @@ final class SnapshotCommands {
                     ErrorCode.INVALID,
                     "volume '" + name.volume() + "' was not reverted: the answer was not yes");
         }
-        session.print(
-                new SnapshotRevert(session, CopyProgress.of(session, err), warnings)
-                        .run(name, RewriteRequest.once(), force));
+        SnapshotRevert revert =
+                new SnapshotRevert(session, CopyProgress.of(session, err), warnings);
+        RevertReport done = revert.run(name, RewriteRequest.once(), force);
+        session.print(deletePrevious ? SnapshotRevert.deletePrevious(session, done) : done);
         warnings.succeeded();
     }
 

@@ -5,13 +5,16 @@ package io.ashlar.ops.report;
  *
  * @param snapshot the snapshot, as {@code VOLUME@NAME}
  * @param bytes the number of bytes that had changed since the snapshot
- * @param before the snapshot that preserves the content before the revert
+ * @param before the snapshot that preserves the content before the revert; empty if it was deleted
  */
 public record RevertReport(String snapshot, long bytes, String before) implements Report {
 
     @Override
     public String text() {
-        return "reverted to %s: %,d bytes had changed; the previous content is in %s"
-                .formatted(snapshot, bytes, before);
+        return "reverted to %s: %,d bytes had changed%s"
+                .formatted(
+                        snapshot,
+                        bytes,
+                        before.isEmpty() ? "" : "; the previous content is in " + before);
     }
 }

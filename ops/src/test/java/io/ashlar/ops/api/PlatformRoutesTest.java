@@ -4,11 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
+import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.action.SnapshotRevert;
 import io.ashlar.ops.api.route.Paging;
+import io.ashlar.ops.api.route.TokenClient;
+import io.ashlar.ops.report.RevertReport;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -145,5 +153,22 @@ class PlatformRoutesTest {
         if (key.equals("new") && status == 201) {
             assertEquals(2 << 20, answer.get("size").asLong(), "it used the old snapshot");
         }
+    }
+
+    @Test
+    void aRevertNeverDeletesItsOwnSourceAsThePreviousContent() {
+        tenant.send("POST " + DISK + "/snapshots {'name':'until'}").expect(201);
+        TokenRow token =
+                Answers.expect(api.cluster.ask(new Query.ListTokens()), Answer.Tokens.class)
+                        .tokens()
+                        .getFirst();
+        TokenClient cluster = new TokenClient(api.cluster, Optional.empty(), token);
+        for (String previous : List.of("a-1@s", "", "a-1@until")) {
+            assertEquals(
+                    "",
+                    SnapshotRevert.deletePrevious(cluster, new RevertReport("a-1@s", 0, previous))
+                            .before());
+        }
+        assertEquals(List.of("s"), tenant.list("/v1/snapshots", "name"));
     }
 }

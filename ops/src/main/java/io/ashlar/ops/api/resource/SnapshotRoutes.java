@@ -24,6 +24,7 @@ import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Located;
 import io.ashlar.ops.api.route.Page;
 import io.ashlar.ops.api.route.Paging;
+import io.ashlar.ops.api.route.Parameter;
 import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.report.RevertReport;
 import io.ashlar.ops.report.TextForm;
@@ -41,6 +42,10 @@ final class SnapshotRoutes {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String ALL = "/v1/volumes/{volume}/snapshots";
     private static final String ONE = ALL + "/{snapshot}";
+    private static final Parameter DELETE_PREVIOUS =
+            Parameter.flag(
+                    "deletePrevious",
+                    "Deletes the snapshot of the previous content once the revert has succeeded.");
 
     record NewSnapshot(@TextForm(name = true) String name) {}
 
@@ -152,6 +157,7 @@ final class SnapshotRoutes {
                                 "revertVolume",
                                 CHANGE_VOLUMES,
                                 "Reverts a volume to a snapshot. The volume must not be attached or published. Its previous content is kept in a new snapshot.")
+                        .with(DELETE_PREVIOUS)
                         .answers(202, Job.class, this::revert));
     }
 
@@ -272,9 +278,11 @@ final class SnapshotRoutes {
                 name.volume(),
                 _ -> "",
                 job -> {
-                    RevertReport done =
-                            new SnapshotRevert(job.cluster(), job, job::warn)
-                                    .run(name, job.rewriteRequest(), false);
+                    SnapshotRevert revert = new SnapshotRevert(job.cluster(), job, job::warn);
+                    RevertReport done = revert.run(name, job.rewriteRequest(), false);
+                    if (call.flag(DELETE_PREVIOUS)) {
+                        done = SnapshotRevert.deletePrevious(job.cluster(), done);
+                    }
                     return JobResult.overwritten(done.bytes(), Optional.of(done.before()));
                 });
     }
