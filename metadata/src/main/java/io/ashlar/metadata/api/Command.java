@@ -1050,4 +1050,14 @@ public sealed interface Command {
      */
     @Internal
     record LabelSnapshot(String snapshot, SetLabels change) implements Command {}
+
+    /**
+     * Like {@link PublishVolume}, and ends all other publications in the same step.
+     *
+     * @param setsAuthentication whether it also acts like {@link PublishToHost}
+     */
+    @Internal
+    record PublishOnly(
+            PublishVolume publication, boolean setsAuthentication, boolean requireAuthentication)
+            implements Command {}
 }

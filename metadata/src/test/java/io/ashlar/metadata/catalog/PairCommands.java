@@ -107,6 +107,8 @@ final class PairCommands {
                 new Command.PublishVolume(name, "host", false, false),
                 new Command.PublishVolume(name, "host", true, true),
                 new Command.UnpublishVolume(name, "", 0),
+                new Command.PublishOnly(
+                        new Command.PublishVolume(name, "host", false, true), false, false),
                 new Command.RenameVolume(name, "renamed", true),
                 new Command.SetLabels(name, Map.of("team", "a"), Set.of(RewriteRow.LABEL)),
                 new Command.SetLabels(name, Map.of(), PairCluster.GOLD.keySet()),

@@ -729,7 +729,9 @@ public final class Samples {
                 new Command.CancelOperation(new UUID(5, 6)),
                 new Command.ProtectJob(77),
                 new Command.IfMatch("db", List.of("7-00ff"), new Command.DeleteVolume("db", false)),
-                new Command.LabelSnapshot("s", new Command.SetLabels("db", LABELS, Set.of("old"))));
+                new Command.LabelSnapshot("s", new Command.SetLabels("db", LABELS, Set.of("old"))),
+                new Command.PublishOnly(
+                        new Command.PublishVolume("db", "nqn.host", true, true), true, true));
     }
 
     private static final ServerReport REPORT =

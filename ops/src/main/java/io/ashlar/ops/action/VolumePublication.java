@@ -46,15 +46,40 @@ public final class VolumePublication {
 
     private final MetadataRequests metadata;
     private final String volume;
+    private final boolean replacesOthers;
 
     public VolumePublication(MetadataRequests metadata, String volume) {
+        this(metadata, volume, false);
+    }
+
+    private VolumePublication(MetadataRequests metadata, String volume, boolean replacesOthers) {
         this.metadata = metadata;
         this.volume = volume;
+        this.replacesOthers = replacesOthers;
+    }
+
+    /**
+     * Returns a copy that, if {@code only} is set, ends all other publications when it publishes.
+     */
+    public VolumePublication only(boolean only) {
+        return new VolumePublication(metadata, volume, only);
+    }
+
+    private Command command(
+            String node, boolean readOnly, boolean shared, Optional<Boolean> requireAuth) {
+        Command.PublishVolume plain = new Command.PublishVolume(volume, node, readOnly, shared);
+        if (replacesOthers) {
+            return new Command.PublishOnly(
+                    plain, requireAuth.isPresent(), requireAuth.orElse(false));
+        }
+        return requireAuth.isPresent()
+                ? new Command.PublishToHost(volume, node, readOnly, shared, requireAuth.get())
+                : plain;
     }
 
     /** Publishes the volume to a node, and returns the NBD export name that the node must use. */
     public String publish(String node, boolean readOnly, boolean shared) {
-        Command command = new Command.PublishVolume(volume, node, readOnly, shared);
+        Command command = command(node, readOnly, shared, Optional.empty());
         VolumeView view = metadata.submit(command, Answer.Volume.class).view();
         Publication publication =
                 view.volume().publications().of(node).orElseThrow(() -> unpublishedSince(node));
@@ -130,11 +155,7 @@ public final class VolumePublication {
                     ErrorCode.CONFLICT,
                     "no server listens for NVMe: start the servers with --nvme HOST, after all metadata peers run this version");
         }
-        Command command =
-                requireAuth.isPresent()
-                        ? new Command.PublishToHost(
-                                volume, hostNqn, readOnly, shared, requireAuth.get())
-                        : new Command.PublishVolume(volume, hostNqn, readOnly, shared);
+        Command command = command(hostNqn, readOnly, shared, requireAuth);
         VolumeView view =
                 Answers.retryWhileUnavailable(() -> metadata.submit(command, Answer.Volume.class))
                         .view();

@@ -533,6 +533,11 @@ final class VolumeCommands {
                             description = "Allows further publications that are also shared.")
                     boolean shared,
             @Option(
+                            names = "--only",
+                            description =
+                                    "Ends all other publications in the same step, which fences their clients.")
+                    boolean only,
+            @Option(
                             names = "--require-auth",
                             paramLabel = "on|off",
                             description =
@@ -549,7 +554,7 @@ final class VolumeCommands {
         Report report =
                 session.withClient(metadata -> {
                     VolumePublication publication =
-                            new VolumePublication(MetadataRequests.over(metadata), name);
+                            new VolumePublication(MetadataRequests.over(metadata), name).only(only);
                     return host.isPresent()
                             ? publication.publishToHost(
                                     host.get(), readOnly, shared, requireAuth.map(OnOff.ON::equals))

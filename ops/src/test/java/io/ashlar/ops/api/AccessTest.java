@@ -99,6 +99,7 @@ class AccessTest {
             streamEvents pvPVA
             listJobs pvPVA
             getJob pvPVA
+            unpublishAll PVA
             cloneVolume PVA {'name':'a-new'}
             getCapacity pvPVA
             findSnapshots pvPVA
@@ -230,7 +231,7 @@ class AccessTest {
                         .filter(probe -> probe.allowed.contains("P"))
                         .filter(probe -> !probe.on("x").equals(probe.on("y")))
                         .toList();
-        assertEquals(33, naming.size());
+        assertEquals(34, naming.size());
         for (Probe probe : naming) {
             ApiClient.Reply reply = tenant.send(probe.on("b-secret"));
             reply.expectProblem(403, "DENIED", "start with 'a-'");

@@ -171,4 +171,21 @@ class PlatformRoutesTest {
         }
         assertEquals(List.of("s"), tenant.list("/v1/snapshots", "name"));
     }
+
+    @Test
+    void publicationsAreReplacedAndRemovedInOneStep() {
+        String all = DISK + "/publications";
+        JsonNode kept = tenant.send("POST " + all + " {'node':'a','shared':true}").expect(201);
+        tenant.send("POST " + all + " {'node':'dead','shared':true}").expect(201);
+
+        assertEquals(
+                kept,
+                tenant.send("POST " + all + " {'node':'a','shared':true,'only':true}").expect(201));
+        assertEquals(List.of("a"), tenant.list(all, "node"));
+        tenant.send("POST " + all + " {'node':'b','only':true}").expect(201);
+        assertEquals(List.of("b"), tenant.list(all, "node"));
+        tenant.send("DELETE " + all + "/").expect(404); // an empty name must not mean all nodes
+        tenant.send("DELETE " + all).expect(204);
+        assertEquals(List.of(), tenant.list(all));
+    }
 }

@@ -30,7 +30,7 @@ class CatalogCommandsTest {
             volume label: SetLabels
             volume override: OverrideInSync OverrideWithZeros
             resume: ResumeInSync
-            volume publish: PublishVolume PublishToHost
+            volume publish: PublishVolume PublishToHost PublishOnly
             volume rekey: ConfigureVolume
             volume rename: RenameVolume
             volume set: ConfigureVolume

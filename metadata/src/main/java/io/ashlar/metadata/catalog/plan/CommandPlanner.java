@@ -100,6 +100,7 @@ public final class CommandPlanner {
                 yield PublicationPlans.publish(tables, leader, c);
             }
             case Command.PublishToHost c -> PublicationPlans.publish(tables, leader, c);
+            case Command.PublishOnly c -> PublicationPlans.publish(tables, leader, c);
             case Command.UnpublishVolume c -> PublicationPlans.unpublish(tables, c);
             case Command.DeleteVolume c -> VolumePlans.delete(tables, leader, c);
             case Command.RegisterServer c -> ServerPlans.register(tables, leader, c);

@@ -84,6 +84,10 @@ record CommandScope(Role role, List<String> names, String text) {
                                     + (c.requireAuthentication()
                                             ? ", which must authenticate"
                                             : ", without requiring authentication"));
+            case Command.PublishOnly c ->
+                    export(
+                            c.publication().volume(),
+                            "was published only to " + c.publication().node());
             case Command.UnpublishVolume c ->
                     export(
                             c.volume(),

@@ -41,21 +41,39 @@ final class PublicationPlans {
      * The volume or snapshot that a command names.
      *
      * @param label its description in messages
+     * @param only the node whose publication alone is kept; empty to keep all
      */
-    private record Target(String label, VolumeRow volume, Optional<SnapshotRow> snapshot) {
+    private record Target(
+            String label, VolumeRow volume, Optional<SnapshotRow> snapshot, Optional<String> only) {
 
         static Target named(TablesView tables, String name) {
             Optional<SnapshotName> parts = SnapshotName.of(name);
             if (parts.isEmpty()) {
                 return new Target(
-                        "volume '" + name + "'", Views.named(tables, name), Optional.empty());
+                        "volume '" + name + "'",
+                        Views.named(tables, name),
+                        Optional.empty(),
+                        Optional.empty());
             }
             VolumeRow volume = Views.namedOrRetained(tables, parts.get().volume());
             SnapshotRow snapshot = SnapshotPlans.snapshot(tables, volume, parts.get().snapshot());
-            return new Target("snapshot '" + name + "'", volume, Optional.of(snapshot));
+            return new Target(
+                    "snapshot '" + name + "'", volume, Optional.of(snapshot), Optional.empty());
         }
 
+        Target keepingOnly(String node) {
+            return new Target(label, volume, snapshot, Optional.of(node));
+        }
+
+        /** The publications that the command keeps. */
         Publications publications() {
+            return only.map(node ->
+                            new Publications(
+                                    stored().changes(), stored().of(node).stream().toList()))
+                    .orElseGet(this::stored);
+        }
+
+        private Publications stored() {
             return snapshot.map(SnapshotRow::publications).orElse(volume.publications());
         }
 
@@ -66,7 +84,12 @@ final class PublicationPlans {
                             : new Event.VolumePublished(volume.id(), next));
         }
 
-        Decision unchanged(TablesView tables) {
+        /** Plans a command that adds and changes no publication. */
+        Decision withoutAddition(TablesView tables) {
+            Publications kept = publications();
+            if (kept.rows().size() < stored().rows().size()) {
+                return changedTo(new Publications(kept.changes() + 1, kept.rows()));
+            }
             return new Answered(new Answer.Volume(Views.volume(tables, volume.id()).orElseThrow()));
         }
     }
@@ -74,28 +97,49 @@ final class PublicationPlans {
     private PublicationPlans() {}
 
     static Decision publish(TablesView tables, LeaderView leader, Command.PublishVolume c) {
-        Target target = Target.named(tables, c.volume());
-        return added(tables, leader, target, c)
-                .map(target::changedTo)
-                .orElseGet(() -> target.unchanged(tables));
+        return publish(tables, leader, Target.named(tables, c.volume()), c);
     }
 
     static Decision publish(TablesView tables, LeaderView leader, Command.PublishToHost c) {
         Command.PublishVolume plain =
                 new Command.PublishVolume(c.volume(), c.host(), c.readOnly(), c.shared());
         RewritePlans.checkPublication(tables, plain);
-        Target target = Target.named(tables, c.volume());
-        boolean required = c.requireAuthentication();
-        if (!Publications.isHost(c.host()) || (required && NodeNqn.isNodeId(c.host()))) {
+        return publish(
+                tables, leader, Target.named(tables, c.volume()), plain, c.requireAuthentication());
+    }
+
+    static Decision publish(TablesView tables, LeaderView leader, Command.PublishOnly c) {
+        Command.PublishVolume plain = c.publication();
+        RewritePlans.checkPublication(tables, plain);
+        Target target = Target.named(tables, plain.volume()).keepingOnly(plain.node());
+        return c.setsAuthentication()
+                ? publish(tables, leader, target, plain, c.requireAuthentication())
+                : publish(tables, leader, target, plain);
+    }
+
+    private static Decision publish(
+            TablesView tables, LeaderView leader, Target target, Command.PublishVolume c) {
+        return added(tables, leader, target, c)
+                .map(target::changedTo)
+                .orElseGet(() -> target.withoutAddition(tables));
+    }
+
+    private static Decision publish(
+            TablesView tables,
+            LeaderView leader,
+            Target target,
+            Command.PublishVolume plain,
+            boolean required) {
+        if (!Publications.isHost(plain.node()) || (required && NodeNqn.isNodeId(plain.node()))) {
             throw new Refusal(
                     ErrorCode.INVALID,
                     "'%s' cannot authenticate: only NVMe hosts outside Kubernetes can"
-                            .formatted(c.host()));
+                            .formatted(plain.node()));
         }
         Publications now = target.publications();
         Optional<Publications> added = added(tables, leader, target, plain);
-        if (RequiredAuthentication.of(now, c.host()) == required) {
-            return added.map(target::changedTo).orElseGet(() -> target.unchanged(tables));
+        if (RequiredAuthentication.of(now, plain.node()) == required) {
+            return added.map(target::changedTo).orElseGet(() -> target.withoutAddition(tables));
         }
         if (required) {
             SnapshotPlans.checkServers(
@@ -103,11 +147,11 @@ final class PublicationPlans {
                     leader.reports(),
                     Feature.REQUIRED_AUTHENTICATION,
                     "publications that require authentication");
-            checkPaths(tables, leader, target, c.host());
+            checkPaths(tables, leader, target, plain.node());
         }
         return target.changedTo(
                 RequiredAuthentication.with(
-                        added.orElse(now), c.host(), required, now.changes() + 1));
+                        added.orElse(now), plain.node(), required, now.changes() + 1));
     }
 
     /** The servers would disconnect such paths, and a host without a secret would lose its disk. */
@@ -257,7 +301,7 @@ final class PublicationPlans {
                         .filter(row -> c.node().isEmpty() || c.node().equals(row.node()))
                         .anyMatch(row -> c.number() == 0 || c.number() == row.number());
         if (!existing) {
-            return target.unchanged(tables);
+            return target.withoutAddition(tables);
         }
         return target.changedTo(c.node().isEmpty() ? now.empty() : now.without(c.node()));
     }

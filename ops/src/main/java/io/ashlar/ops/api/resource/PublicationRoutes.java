@@ -39,7 +39,10 @@ final class PublicationRoutes {
                     Optional<Boolean> shared,
             @JsonPropertyDescription(
                             "Whether every server refuses the NVMe host unless it authenticates. It also changes an existing publication, which stays as it is without this field.")
-                    Optional<Boolean> requireAuth) {}
+                    Optional<Boolean> requireAuth,
+            @JsonPropertyDescription(
+                            "Ends all other publications in the same step, which fences their nodes.")
+                    Optional<Boolean> only) {}
 
     /** A publication has the field for its node's protocol. */
     record Publication(
@@ -112,7 +115,14 @@ final class PublicationRoutes {
                                 CHANGE_VOLUMES,
                                 "Revokes a node's access, if it has any. It answers when the node is fenced.")
                         .with(SNAPSHOT)
-                        .performs(call -> target(call).fence(call.path("node"))));
+                        .performs(call -> target(call).fence(call.path("node"))),
+                Route.of(
+                                "DELETE " + ALL,
+                                "unpublishAll",
+                                CHANGE_VOLUMES,
+                                "Revokes the access of all nodes. It answers when they are fenced.")
+                        .with(SNAPSHOT)
+                        .performs(call -> target(call).fence("")));
     }
 
     private static VolumePublication target(Call call) {
@@ -147,14 +157,14 @@ final class PublicationRoutes {
     private static Publication publish(Call call, NewPublication wanted) {
         boolean readOnly = wanted.readOnly.orElse(false);
         boolean shared = wanted.shared.orElse(false);
+        VolumePublication target = target(call).only(wanted.only.orElse(false));
         if (wanted.requireAuth.orElse(false) && !Publications.isHost(wanted.node)) {
             throw new StorageException(ErrorCode.INVALID, "requireAuth is only for NVMe hosts");
         }
         return Publications.isHost(wanted.node)
                 ? Publication.of(
-                        target(call)
-                                .publishToHost(wanted.node, readOnly, shared, wanted.requireAuth),
+                        target.publishToHost(wanted.node, readOnly, shared, wanted.requireAuth),
                         Optional.empty())
-                : Publication.of(target(call).publishToNode(wanted.node, readOnly, shared));
+                : Publication.of(target.publishToNode(wanted.node, readOnly, shared));
     }
 }
