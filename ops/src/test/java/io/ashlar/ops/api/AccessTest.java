@@ -99,6 +99,12 @@ class AccessTest {
             streamEvents pvPVA
             listJobs pvPVA
             getJob pvPVA
+            getPublication pvPVA
+            getBackup pvPVA
+            getSnapshotSchedule pvPVA
+            getBackupSchedule pvPVA
+            getSnapshotSelector vVA
+            getBackupSelector vVA
             unpublishAll PVA
             cloneVolume PVA {'name':'a-new'}
             getCapacity pvPVA
@@ -231,7 +237,7 @@ class AccessTest {
                         .filter(probe -> probe.allowed.contains("P"))
                         .filter(probe -> !probe.on("x").equals(probe.on("y")))
                         .toList();
-        assertEquals(34, naming.size());
+        assertEquals(36, naming.size());
         for (Probe probe : naming) {
             ApiClient.Reply reply = tenant.send(probe.on("b-secret"));
             reply.expectProblem(403, "DENIED", "start with 'a-'");
@@ -289,6 +295,8 @@ class AccessTest {
         requests.addAll(
                 List.of(
                         "GET /v1/volumes?prefix=b",
+                        "GET /v1/snapshot-schedules/" + snapshots.get("id"),
+                        "GET /v1/backup-schedules/" + backups.get("id"),
                         "GET /v1/jobs/" + job.get("id").asText(),
                         "DELETE /v1/snapshot-schedules/" + snapshots.get("id"),
                         "DELETE /v1/backup-schedules/" + backups.get("id"),

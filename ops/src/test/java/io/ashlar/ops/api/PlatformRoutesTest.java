@@ -188,4 +188,22 @@ class PlatformRoutesTest {
         tenant.send("DELETE " + all).expect(204);
         assertEquals(List.of(), tenant.list(all));
     }
+
+    @Test
+    void whatIsCreatedCanBeReadAgain() {
+        for (String request :
+                List.of(
+                        "volumes/a-1/snapshots {'name':'t'}",
+                        "snapshot-schedules {'volumes':['a-1'],'period':'1h','keep':1}",
+                        "backup-schedules {'volumes':['a-1'],'period':'1h','store':'main'}",
+                        "snapshot-selectors {'labels':{'a':'b'},'period':'1h','keep':1}",
+                        "backup-selectors {'labels':{'a':'b'},'period':'1h','store':'main'}")) {
+            ApiClient.Reply created = api.admin.send("POST /v1/" + request);
+            assertEquals(created.json().get("id"), follow(created).get("id"));
+        }
+        assertEquals(
+                tenant.send("POST " + DISK + "/publications {'node':'a/b'}").expect(201),
+                tenant.send("GET " + DISK + "/publications/a%2Fb").expect(200));
+        tenant.send("GET " + DISK + "/publications/other").expect(404);
+    }
 }

@@ -19,7 +19,6 @@ import io.ashlar.ops.action.BackupRestore;
 import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.RepeatableRestore;
 import io.ashlar.ops.api.route.Call;
-import io.ashlar.ops.api.route.Page;
 import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.Backups;
@@ -154,7 +153,11 @@ final class BackupRoutes {
                                 "listBackups",
                                 READ,
                                 "Lists the backups of a volume by name. The volume need not exist.")
-                        .lists(StoredBackup.class, this::list),
+                        .lists(
+                                StoredBackup.class,
+                                call -> call.paging().of(list(call), StoredBackup::name)),
+                Route.of("GET " + ONE, "getBackup", READ, "Shows a backup.")
+                        .answers(200, StoredBackup.class, this::show),
                 Route.of(
                                 "POST " + ALL,
                                 "createBackup",
@@ -189,12 +192,19 @@ final class BackupRoutes {
         return new SnapshotName(call.volume(), Call.name("backup", call.path("backup")));
     }
 
-    private Page<StoredBackup> list(Call call) {
+    private StoredBackup show(Call call) {
+        String name = name(call).snapshot();
+        return list(call).stream()
+                .filter(row -> row.name.equals(name))
+                .findFirst()
+                .orElseThrow(() -> call.notFound("backup"));
+    }
+
+    private List<StoredBackup> list(Call call) {
         BackupStoreAccess store = store(call);
         String volume = call.volume();
-        List<StoredBackup> all;
         try {
-            all = listedStores.use(() -> store.use(_ -> {}, backups -> list(backups, volume)));
+            return listedStores.use(() -> store.use(_ -> {}, backups -> list(backups, volume)));
         } catch (StorageException e) {
             throw new StorageException(
                     e.code(),
@@ -202,7 +212,6 @@ final class BackupRoutes {
                             "a listing of backups failed", String.valueOf(e.getMessage())),
                     e);
         }
-        return call.paging().of(all, StoredBackup::name);
     }
 
     private static List<StoredBackup> list(Backups backups, String volume) {

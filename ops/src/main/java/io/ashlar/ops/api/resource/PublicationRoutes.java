@@ -11,7 +11,6 @@ import io.ashlar.metadata.model.HostPaths;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.ops.action.VolumePublication;
 import io.ashlar.ops.api.route.Call;
-import io.ashlar.ops.api.route.Page;
 import io.ashlar.ops.api.route.Parameter;
 import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.explain.Conditions;
@@ -97,7 +96,16 @@ final class PublicationRoutes {
                                 READ,
                                 "Lists the nodes that may use a volume.")
                         .with(SNAPSHOT)
-                        .lists(Publication.class, PublicationRoutes::list),
+                        .lists(
+                                Publication.class,
+                                call -> call.paging().of(list(call), Publication::node)),
+                Route.of(
+                                "GET " + ALL + "/{node}",
+                                "getPublication",
+                                READ,
+                                "Shows a node's publication.")
+                        .with(SNAPSHOT)
+                        .answers(200, Publication.class, PublicationRoutes::show),
                 Route.of(
                                 "POST " + ALL,
                                 "publishVolume",
@@ -134,24 +142,28 @@ final class PublicationRoutes {
                                 .orElse(""));
     }
 
-    private static Page<Publication> list(Call call) {
+    private static Publication show(Call call) {
+        return list(call).stream()
+                .filter(row -> row.node.equals(call.path("node")))
+                .findFirst()
+                .orElseThrow(() -> call.notFound("node"));
+    }
+
+    private static List<Publication> list(Call call) {
         VolumePublication target = target(call);
         List<HostPaths> paths =
                 Conditions.ofHosts(
                         query -> call.cluster().ask(query, Answer.HostPathList.class),
                         call.cluster().volumeOrRetained(call.volume()));
-        List<Publication> all =
-                Stream.concat(
-                                target.hosts().stream()
-                                        .map(host ->
-                                                Publication.of(
-                                                        host,
-                                                        Optional.of(
-                                                                HostPathsReport.of(
-                                                                        host.target(), paths)))),
-                                target.nodes().stream().map(Publication::of))
-                        .toList();
-        return call.paging().of(all, Publication::node);
+        return Stream.concat(
+                        target.hosts().stream()
+                                .map(host ->
+                                        Publication.of(
+                                                host,
+                                                Optional.of(
+                                                        HostPathsReport.of(host.target(), paths)))),
+                        target.nodes().stream().map(Publication::of))
+                .toList();
     }
 
     private static Publication publish(Call call, NewPublication wanted) {

@@ -16,12 +16,14 @@ import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.Role;
+import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.ops.action.Arguments;
 import io.ashlar.ops.action.DrillRequests;
 import io.ashlar.ops.action.ScheduledBackups;
 import io.ashlar.ops.action.SnapshotSchedules;
 import io.ashlar.ops.action.StoreLocation;
 import io.ashlar.ops.api.route.Call;
+import io.ashlar.ops.api.route.Located;
 import io.ashlar.ops.api.route.Page;
 import io.ashlar.ops.api.route.Paging;
 import io.ashlar.ops.api.route.Route;
@@ -65,7 +67,12 @@ final class ScheduleRoutes {
             @JsonPropertyDescription(AT) String at,
             int keep,
             @JsonPropertyDescription(NEXT) @TextForm(time = true) String next,
-            @JsonPropertyDescription(FAILURE) Optional<String> failure) {
+            @JsonPropertyDescription(FAILURE) Optional<String> failure)
+            implements Located {
+        @Override
+        public String location() {
+            return SNAPSHOTS + "/" + id;
+        }
 
         static SnapshotSchedule of(SchedulesReport.Schedule row) {
             return new SnapshotSchedule(
@@ -137,7 +144,13 @@ final class ScheduleRoutes {
             @JsonPropertyDescription(NEXT) @TextForm(time = true) String next,
             @JsonPropertyDescription(FAILURE) Optional<String> failure,
             @JsonPropertyDescription("Absent if no restore drill was scheduled or requested.")
-                    Optional<Drill> drill) {}
+                    Optional<Drill> drill)
+            implements Located {
+        @Override
+        public String location() {
+            return BACKUPS + "/" + id;
+        }
+    }
 
     /** The restore drills of a backup schedule. */
     record Drill(
@@ -171,6 +184,12 @@ final class ScheduleRoutes {
                                 "Lists snapshot schedules.")
                         .lists(SnapshotSchedule.class, ScheduleRoutes::listSnapshotSchedules),
                 Route.of(
+                                "GET " + SNAPSHOTS + "/{schedule}",
+                                "getSnapshotSchedule",
+                                READ,
+                                "Shows a snapshot schedule.")
+                        .answers(200, SnapshotSchedule.class, ScheduleRoutes::showSnapshotSchedule),
+                Route.of(
                                 "POST " + SNAPSHOTS,
                                 "scheduleSnapshots",
                                 CHANGE_VOLUMES,
@@ -193,6 +212,12 @@ final class ScheduleRoutes {
                                                 Answer.Done.class)),
                 Route.of("GET " + BACKUPS, "listBackupSchedules", READ, "Lists backup schedules.")
                         .lists(BackupSchedule.class, this::listBackupSchedules),
+                Route.of(
+                                "GET " + BACKUPS + "/{schedule}",
+                                "getBackupSchedule",
+                                READ,
+                                "Shows a backup schedule.")
+                        .answers(200, BackupSchedule.class, this::showBackupSchedule),
                 Route.of(
                                 "POST " + BACKUPS,
                                 "scheduleBackups",
@@ -232,18 +257,27 @@ final class ScheduleRoutes {
     private static Page<SnapshotSchedule> listSnapshotSchedules(Call call) {
         return call.paging()
                 .of(
-                        call.cluster()
-                                .ask(new Query.ListSchedules(), Answer.Schedules.class)
-                                .schedules(),
+                        snapshotRows(call),
                         row -> Paging.key(row.id()),
-                        row ->
-                                visible(call, row.volumes())
-                                        .map(names ->
-                                                first(
-                                                        SchedulesReport.of(
-                                                                names,
-                                                                List.of(row),
-                                                                Instant.now()))));
+                        row -> snapshotSchedule(call, row));
+    }
+
+    private static SnapshotSchedule showSnapshotSchedule(Call call) {
+        long id = call.number("schedule");
+        return snapshotRows(call).stream()
+                .filter(row -> row.id() == id)
+                .findFirst()
+                .flatMap(row -> snapshotSchedule(call, row))
+                .orElseThrow(() -> call.notFound("schedule"));
+    }
+
+    private static List<ScheduleRow> snapshotRows(Call call) {
+        return call.cluster().ask(new Query.ListSchedules(), Answer.Schedules.class).schedules();
+    }
+
+    private static Optional<SnapshotSchedule> snapshotSchedule(Call call, ScheduleRow row) {
+        return visible(call, row.volumes())
+                .map(names -> first(SchedulesReport.of(names, List.of(row), Instant.now())));
     }
 
     private static SnapshotSchedule scheduleSnapshots(Call call, NewSnapshotSchedule wanted) {
@@ -264,21 +298,23 @@ final class ScheduleRoutes {
     private Page<BackupSchedule> listBackupSchedules(Call call) {
         Answer.Jobs all = backupJobs(call);
         return call.paging()
-                .of(
-                        all.jobs(),
-                        row -> Paging.key(row.id()),
-                        row ->
-                                visible(call, row.volumes())
-                                        .map(names ->
-                                                first(
-                                                        DrillsReport.ofSchedules(
-                                                                call.cluster(),
-                                                                names,
-                                                                new Answer.Jobs(
-                                                                        List.of(row),
-                                                                        all.runners(),
-                                                                        List.of(),
-                                                                        all.nowMillis())))));
+                .of(all.jobs(), row -> Paging.key(row.id()), row -> backupSchedule(call, all, row));
+    }
+
+    private BackupSchedule showBackupSchedule(Call call) {
+        long id = call.number("schedule");
+        Answer.Jobs all = backupJobs(call);
+        return all.jobs().stream()
+                .filter(row -> row.id() == id)
+                .findFirst()
+                .flatMap(row -> backupSchedule(call, all, row))
+                .orElseThrow(() -> call.notFound("schedule"));
+    }
+
+    private Optional<BackupSchedule> backupSchedule(Call call, Answer.Jobs all, JobRow row) {
+        Answer.Jobs one = new Answer.Jobs(List.of(row), all.runners(), List.of(), all.nowMillis());
+        return visible(call, row.volumes())
+                .map(names -> first(DrillsReport.ofSchedules(call.cluster(), names, one)));
     }
 
     private BackupSchedule scheduleBackups(Call call, NewBackupSchedule wanted) {

@@ -14,6 +14,7 @@ import io.ashlar.metadata.model.SelectorStatus;
 import io.ashlar.ops.action.ScheduleSelectors;
 import io.ashlar.ops.api.route.Access;
 import io.ashlar.ops.api.route.Call;
+import io.ashlar.ops.api.route.Located;
 import io.ashlar.ops.api.route.Page;
 import io.ashlar.ops.api.route.Paging;
 import io.ashlar.ops.api.route.Route;
@@ -72,7 +73,13 @@ final class SelectorRoutes {
             @JsonPropertyDescription(ScheduleRoutes.PERIOD) String period,
             @JsonPropertyDescription(ScheduleRoutes.AT) String at,
             @JsonPropertyDescription(KEEP) int keep,
-            SelectorVolumes volumes) {}
+            SelectorVolumes volumes)
+            implements Located {
+        @Override
+        public String location() {
+            return SNAPSHOTS + "/" + id;
+        }
+    }
 
     record NewBackupSelector(
             @JsonPropertyDescription(LABELS) Map<String, String> labels,
@@ -91,7 +98,13 @@ final class SelectorRoutes {
             @JsonPropertyDescription(ScheduleRoutes.AT) String at,
             ScheduleRoutes.Retention keep,
             @JsonPropertyDescription(DRILL_PERIOD) Optional<String> drillPeriod,
-            SelectorVolumes volumes) {}
+            SelectorVolumes volumes)
+            implements Located {
+        @Override
+        public String location() {
+            return BACKUPS + "/" + id;
+        }
+    }
 
     private final ApiSettings settings;
     private final JobRunner jobs;
@@ -126,6 +139,15 @@ final class SelectorRoutes {
                                 SnapshotSelector.class,
                                 SelectorRoutes::setSnapshotSelector),
                 Route.of(
+                                "GET " + SNAPSHOTS + "/{selector}",
+                                "getSnapshotSelector",
+                                Access.READ_CLUSTER,
+                                "Shows a selector of snapshot schedules.")
+                        .answers(
+                                200,
+                                SnapshotSelector.class,
+                                call -> snapshotSelector(status(call, snapshots(call)))),
+                Route.of(
                                 "DELETE " + SNAPSHOTS + "/{selector}",
                                 "removeSnapshotSelector",
                                 Access.CHANGE_CLUSTER,
@@ -149,6 +171,15 @@ final class SelectorRoutes {
                                 NewBackupSelector.class,
                                 BackupSelector.class,
                                 this::setBackupSelector),
+                Route.of(
+                                "GET " + BACKUPS + "/{selector}",
+                                "getBackupSelector",
+                                Access.READ_CLUSTER,
+                                "Shows a selector of backup schedules.")
+                        .answers(
+                                200,
+                                BackupSelector.class,
+                                call -> backupSelector(status(call, backups(call)))),
                 Route.of(
                                 "DELETE " + BACKUPS + "/{selector}",
                                 "removeBackupSelector",
@@ -248,6 +279,14 @@ final class SelectorRoutes {
 
     private static String at(SelectorRow row) {
         return LocalTime.ofSecondOfDay(row.settings().recurrence().atSeconds()).toString();
+    }
+
+    private static SelectorStatus status(Call call, ScheduleSelectors selectors) {
+        long id = call.number("selector");
+        return selectors.list().stream()
+                .filter(status -> status.row().id() == id)
+                .findFirst()
+                .orElseThrow(() -> notFound(id));
     }
 
     private static Optional<SelectorRow> find(ScheduleSelectors selectors, long id) {

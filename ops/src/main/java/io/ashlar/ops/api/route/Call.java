@@ -125,6 +125,12 @@ public final class Call {
         return name;
     }
 
+    /** Returns the error for the resource that a path parameter names. */
+    public StorageException notFound(String name) {
+        return new StorageException(
+                ErrorCode.NOT_FOUND, "there is no %s '%s'".formatted(name, path(name)));
+    }
+
     /** The decoded value of a path parameter. */
     public String path(String name) {
         return Objects.requireNonNull(path.get(name), name);
