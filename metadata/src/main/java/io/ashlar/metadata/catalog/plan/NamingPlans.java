@@ -58,7 +58,7 @@ final class NamingPlans {
         }
         if (c.force()) {
             checkIdle(tables, volume);
-            checkAllServersAlive(tables);
+            checkServersForgetNames(tables);
         } else {
             checkMayKeepName(volume, c.newName());
         }
@@ -77,10 +77,13 @@ final class NamingPlans {
         }
     }
 
-    /** A server that is cut off may run an earlier version, which never forgets a cached name. */
-    private static void checkAllServersAlive(TablesView tables) {
+    /**
+     * A server that is cut off may run an earlier version, which never forgets a cached name. One
+     * that has listened for NVMe does not: both features have the same level.
+     */
+    private static void checkServersForgetNames(TablesView tables) {
         for (ServerRow server : tables.servers().rows()) {
-            if (server.state() != ServerState.ALIVE) {
+            if (server.state() != ServerState.ALIVE && server.nvme().isEmpty()) {
                 throw new Refusal(
                         ErrorCode.CONFLICT,
                         "names cannot be freed while server '%s' is down: start or remove it, or rename without --force"
