@@ -66,6 +66,9 @@ final class ListQueries implements AutoCloseable {
                 || query instanceof Query.ShowVolumeUsage
                 || query instanceof Query.ListMirrors
                 || query instanceof Query.ReadNews
+                || query instanceof Query.ReadOlderNews
+                || query instanceof Query.FindSnapshots
+                || query instanceof Query.ShowContents
                 || (query instanceof Query.ListServers servers && servers.details())
                 || (query instanceof Query.ShowStatus status && !status.brief());
     }
