@@ -46,24 +46,35 @@ public final class VolumeClone {
      */
     public VolumeView run(UUID request, Function<SnapshotName, VolumeView> create) {
         SnapshotName temporary = new SnapshotName(source, stem + request);
+        Optional<VolumeView> clone;
         try {
-            return attempt(temporary, create).orElseGet(() -> takeAndClone(temporary, create));
-        } finally {
-            deleteSnapshots(_ -> true);
+            clone = attempt(temporary, create).or(() -> takeAndClone(temporary, create));
+        } catch (StorageException e) {
+            try {
+                deleteSnapshots(_ -> true);
+            } catch (StorageException cleanup) {
+                e.addSuppressed(cleanup);
+            }
+            throw e;
         }
+        VolumeView created =
+                clone.orElseThrow(VolumeClone::inProgress); // the other one needs its snapshot
+        deleteSnapshots(_ -> true);
+        return created;
     }
 
-    private VolumeView takeAndClone(
+    private Optional<VolumeView> takeAndClone(
             SnapshotName temporary, Function<SnapshotName, VolumeView> create) {
         deleteSnapshots(name -> !name.equals(temporary.snapshot())); // they may fill a quota
         try {
             new SnapshotCreation(metadata, SNAPSHOT_TIMEOUT).run(List.of(temporary));
         } catch (StorageException e) {
-            throw e.code() == ErrorCode.ALREADY_EXISTS || e.code() == ErrorCode.CONFLICT
-                    ? inProgress()
-                    : e;
+            // A concurrent repetition may have requested or deleted the snapshot.
+            if (e.code() != ErrorCode.ALREADY_EXISTS && e.code() != ErrorCode.CONFLICT) {
+                throw e;
+            }
         }
-        return attempt(temporary, create).orElseThrow(VolumeClone::inProgress);
+        return attempt(temporary, create);
     }
 
     /** Returns empty if the snapshot does not exist, or is not taken yet. */
