@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Sets, lists, removes and runs backup schedules. */
@@ -39,15 +40,16 @@ public final class ScheduledBackups {
     /**
      * Creates or changes a schedule.
      *
-     * @param protect whether only an administrator may change it from now on. That is not recorded
-     *     while a metadata peer runs an earlier version
+     * @param protect whether only an administrator may change it from now on. If a metadata peer
+     *     may run an earlier version, that is not recorded, with a warning
      */
     public DrillsReport<ScheduledBackupsReport> set(
             List<String> volumes,
             Recurrence recurrence,
             BackupTask task,
             Optional<Period> drillEvery,
-            boolean protect) {
+            boolean protect,
+            Consumer<String> warnings) {
         Command command =
                 new Command.SetJob(volumes, recurrence, task, System.currentTimeMillis())
                         .withDrills(drillEvery);
@@ -63,12 +65,16 @@ public final class ScheduledBackups {
             answer = metadata.submit(command);
         }
         JobRow job = accept(answer).jobs().getFirst();
-        if (protect) {
-            var _ =
-                    Rejections.ifSupported(() ->
-                            Answers.expect(
-                                    metadata.submit(new Command.ProtectJob(job.id())),
-                                    Answer.Done.class));
+        if (protect
+                && Rejections.ifSupported(() ->
+                                Answers.expect(
+                                        metadata.submit(new Command.ProtectJob(job.id())),
+                                        Answer.Done.class))
+                        .isEmpty()) {
+            warnings.accept(
+                    "API tenants can still remove backup schedule "
+                            + job.id()
+                            + ": set it again when all metadata peers are up and run this version");
         }
         return report(List.of(job));
     }

@@ -8,6 +8,8 @@ import io.ashlar.ops.action.ScheduleSelectors;
 import io.ashlar.ops.action.ScheduledBackups;
 import io.ashlar.ops.action.StoreLocation;
 import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.cli.session.Warnings;
+import java.io.PrintWriter;
 import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,9 +29,9 @@ final class ScheduledBackupCommands {
     private ScheduledBackupCommands() {}
 
     /** Adds these subcommands to {@code backup}. */
-    static CommandLine addTo(Object backup, Session session) {
+    static CommandLine addTo(Object backup, Session session, PrintWriter err) {
         return new CommandLine(backup)
-                .addSubcommand(new Schedule(session))
+                .addSubcommand(new Schedule(session, new Warnings(session, err)))
                 .addSubcommand(new Schedules(session))
                 .addSubcommand(new Unschedule(session))
                 .addSubcommand(new RunNow(session))
@@ -78,7 +80,10 @@ final class ScheduledBackupCommands {
         @Mixin private StoreOptions store = new StoreOptions();
         @Mixin private RetentionOptions retention = new RetentionOptions();
 
-        Schedule(Session session) {
+        private final Warnings warnings;
+
+        Schedule(Session session, Warnings warnings) {
+            this.warnings = warnings;
             this.session = session;
         }
 
@@ -112,7 +117,9 @@ final class ScheduledBackupCommands {
                                                 recurrence,
                                                 task,
                                                 drillEvery,
-                                                true)));
+                                                true,
+                                                warnings)));
+                warnings.succeeded();
                 return;
             }
             session.print(

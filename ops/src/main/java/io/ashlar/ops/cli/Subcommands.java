@@ -47,7 +47,8 @@ final class Subcommands {
                 () ->
                         ScheduledBackupCommands.addTo(
                                 new BackupCommands(session, err, Confirmation.onTerminal()),
-                                session));
+                                session,
+                                err));
         all.put("rewrite", () -> new RewriteCommands(session, err));
         all.put("hold", () -> new HoldCommands(session));
         all.put("bench", () -> new BenchCommand(session, err));

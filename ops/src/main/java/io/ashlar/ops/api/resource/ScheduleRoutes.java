@@ -39,12 +39,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The routes for snapshot schedules and backup schedules. A token with a prefix sees a schedule
  * only if all its volumes are under that prefix.
  */
 final class ScheduleRoutes {
+    private static final Logger LOG = LoggerFactory.getLogger(ScheduleRoutes.class);
 
     private static final String SNAPSHOTS = "/v1/snapshot-schedules";
     private static final String BACKUPS = "/v1/backup-schedules";
@@ -329,7 +332,8 @@ final class ScheduleRoutes {
                                 recurrence,
                                 task,
                                 wanted.drillPeriod.map(ScheduleRoutes::period),
-                                call.token().role() == Role.ADMIN));
+                                call.token().role() == Role.ADMIN,
+                                LOG::warn));
     }
 
     private BackupSchedule first(DrillsReport<ScheduledBackupsReport> report) {
