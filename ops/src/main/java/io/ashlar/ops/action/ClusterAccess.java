@@ -21,6 +21,11 @@ public interface ClusterAccess extends MetadataRequests {
     /** Returns the certificates for connections to the cluster, if it uses TLS. */
     Optional<TlsFiles> tls();
 
+    /**
+     * Throws if a user has cancelled this work. Call it before a step that changes or deletes data.
+     */
+    default void checkNotCancelled() {}
+
     @Override
     default <A extends Answer> A ask(Query query, Class<A> expected) {
         return withClient(metadata -> Answers.expect(metadata.ask(query), expected));

@@ -1,5 +1,7 @@
 package io.ashlar.ops.action;
 
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
@@ -49,13 +51,28 @@ public final class SnapshotRevert {
 
     /**
      * Deletes the snapshot of the previous content after a revert, which needed it as the way back.
+     * A failure is only a warning, because the volume is reverted.
      */
-    public static RevertReport deletePrevious(MetadataRequests cluster, RevertReport done) {
+    public static RevertReport deletePrevious(
+            ClusterAccess cluster, RevertReport done, Consumer<String> warnings) {
         // A revert that only undid an interrupted rewrite has taken no snapshot.
-        SnapshotName.of(done.before())
-                .filter(_ -> !done.before().equals(done.snapshot()))
-                .ifPresent(new SnapshotDeletion(cluster)::run);
-        return new RevertReport(done.snapshot(), done.bytes(), "");
+        Optional<SnapshotName> previous =
+                SnapshotName.of(done.before()).filter(_ -> !done.before().equals(done.snapshot()));
+        RevertReport without = new RevertReport(done.snapshot(), done.bytes(), "");
+        try {
+            return Answers.retryWhileUnavailable(() -> {
+                cluster.checkNotCancelled();
+                previous.ifPresent(new SnapshotDeletion(cluster)::run);
+                return without;
+            });
+        } catch (StorageException e) {
+            if (e.code() == ErrorCode.NOT_FOUND) {
+                return without;
+            }
+            warnings.accept(
+                    "snapshot '%s' was not deleted: %s".formatted(done.before(), e.getMessage()));
+            return done;
+        }
     }
 
     /** Finishes an interrupted revert of this volume. */

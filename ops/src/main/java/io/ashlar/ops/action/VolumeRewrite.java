@@ -257,6 +257,7 @@ public final class VolumeRewrite {
             kept = Optional.of(previous(row)).filter(_ -> undo == Undo.SNAPSHOT);
             Optional<SnapshotSource> previous =
                     kept.map(snapshot -> exports.source(snapshot.toString()));
+            cluster.checkNotCancelled();
             if (mixed && !row.replaced()) {
                 attempt.resume(Phase.WRITING);
             } else {

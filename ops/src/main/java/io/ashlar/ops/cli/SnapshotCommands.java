@@ -406,7 +406,8 @@ final class SnapshotCommands {
         SnapshotRevert revert =
                 new SnapshotRevert(session, CopyProgress.of(session, err), warnings);
         RevertReport done = revert.run(name, RewriteRequest.once(), force);
-        session.print(deletePrevious ? SnapshotRevert.deletePrevious(session, done) : done);
+        session.print(
+                deletePrevious ? SnapshotRevert.deletePrevious(session, done, warnings) : done);
         warnings.succeeded();
     }
 

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -166,7 +167,10 @@ class PlatformRoutesTest {
         for (String previous : List.of("a-1@s", "", "a-1@until")) {
             assertEquals(
                     "",
-                    SnapshotRevert.deletePrevious(cluster, new RevertReport("a-1@s", 0, previous))
+                    SnapshotRevert.deletePrevious(
+                                    cluster,
+                                    new RevertReport("a-1@s", 0, previous),
+                                    Assertions::fail)
                             .before());
         }
         assertEquals(List.of("s"), tenant.list("/v1/snapshots", "name"));

@@ -41,7 +41,10 @@ public final class JobRunner implements AutoCloseable {
     private static final Duration FIRST_RENEWAL = Duration.ofMillis(500);
 
     /** A cancelled job that has not ended after this many renewals is interrupted. */
-    private static final int RENEWALS_TO_STOP = 4;
+    private static final int RENEWALS_TO_INTERRUPT = 2;
+
+    /** After this many, it is fenced even if it has not cleaned up. */
+    private static final int RENEWALS_TO_STOP = 8;
 
     private static final Duration CLEANUP_TIME = Duration.ofSeconds(2);
 
@@ -94,8 +97,7 @@ public final class JobRunner implements AutoCloseable {
                                         job.setQueued(false);
                                         job.renew(); // checks that the name still means the
                                         // same volume
-                                        job.pollCancellation();
-                                        job.checkNotCancelled();
+                                        job.confirmNotCancelled();
                                         return stores.use(() -> work.apply(job));
                                     });
                 });
@@ -164,10 +166,10 @@ public final class JobRunner implements AutoCloseable {
     /** Runs the work on another thread, and renews the job until that has ended. */
     private void supervise(RunningJob job, Function<RunningJob, JobResult> work) {
         FutureTask<JobResult> task = new FutureTask<>(() -> work.apply(job));
-        Thread.startVirtualThread(task);
+        Thread worker = Thread.startVirtualThread(task);
         try {
             try {
-                job.succeed(await(job, task));
+                job.succeed(await(job, task, worker));
             } catch (ExecutionException e) {
                 job.fail(failure(job, Objects.requireNonNullElse(e.getCause(), e)));
             }
@@ -181,7 +183,7 @@ public final class JobRunner implements AutoCloseable {
         }
     }
 
-    private static JobResult await(RunningJob job, Future<JobResult> task)
+    private static JobResult await(RunningJob job, Future<JobResult> task, Thread worker)
             throws ExecutionException, InterruptedException {
         Duration interval = FIRST_RENEWAL;
         int renewalsWhileCancelled = 0;
@@ -193,6 +195,9 @@ public final class JobRunner implements AutoCloseable {
             }
             interval = RENEWAL_INTERVAL;
             renewalsWhileCancelled += job.isCancelled() ? 1 : 0;
+            if (renewalsWhileCancelled == RENEWALS_TO_INTERRUPT) {
+                worker.interrupt();
+            }
         }
         if (task.cancel(true)) {
             throw new ExecutionException(RunningJob.cancellation());

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 
 /** The routes that show, finish and undo a volume's revert, restore or import. */
@@ -99,13 +100,16 @@ final class RewriteRoutes {
      * Starts a job that ends a rewrite, unless an earlier attempt of the job has ended it and could
      * not report that.
      */
-    private Job end(Call call, BiFunction<RunningJob, VolumeRewrite, JobResult> work) {
+    private Job end(
+            Call call,
+            Function<RunningJob, String> store,
+            BiFunction<RunningJob, VolumeRewrite, JobResult> work) {
         String name = call.volume();
         JobRunner.requireForNewJob(call, () -> call.cluster().volume(name));
         return jobs.startCopy(
                 call,
                 name,
-                job -> store(job, name),
+                store,
                 job -> {
                     VolumeRewrite rewrite =
                             new VolumeRewrite(
@@ -135,7 +139,10 @@ final class RewriteRoutes {
     }
 
     private Job finish(Call call) {
-        return end(call, (job, rewrite) -> finish(job, call.volume(), rewrite));
+        return end(
+                call,
+                job -> store(job, call.volume()),
+                (job, rewrite) -> finish(job, call.volume(), rewrite));
     }
 
     private JobResult finish(RunningJob job, String volume, VolumeRewrite rewrite) {
@@ -163,6 +170,7 @@ final class RewriteRoutes {
     private Job undo(Call call) {
         return end(
                 call,
+                _ -> "",
                 (_, rewrite) -> {
                     rewrite.undo(UndoOptions.DEFAULT);
                     return JobResult.NONE;

@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
  * One attempt at a job. It must renew the job's row to keep working: once it counts as interrupted,
  * the metadata group refuses it for good. Thread-safe.
  */
-final class RunningJob implements Progress {
+final class RunningJob implements Progress, TokenClient.Attempt {
 
     /** How long a renewal proves that this attempt is the current one. */
     private static final Duration TRUSTED = OperationRow.TIMEOUT.dividedBy(3);
@@ -77,7 +77,7 @@ final class RunningJob implements Progress {
         this.group = group;
         this.row = row;
         this.attempt = new OperationAttempt(row.id(), row.attempt());
-        this.cluster = caller.forAttempt(attempt, this::confirm);
+        this.cluster = caller.forAttempt(this);
         this.redaction = redaction;
         this.clock = clock;
         this.confirmedAtNanos = requestedAtNanos;
@@ -114,7 +114,28 @@ final class RunningJob implements Progress {
         return clock.getAsLong() - confirmedAtNanos > OVERDUE.toNanos();
     }
 
-    private void confirm() {
+    @Override
+    public OperationAttempt number() {
+        return attempt;
+    }
+
+    @Override
+    public void confirmNotCancelled() {
+        pollCancellation();
+        checkNotCancelled();
+    }
+
+    /** The interrupt that has stopped a cancelled copy must not also stop its clean-up. */
+    @Override
+    public void beforeCommand() {
+        if (cancelled) {
+            boolean _ = Thread.interrupted();
+        }
+    }
+
+    @Override
+    public void beforeQuery() {
+        beforeCommand();
         if (waitsOnly) {
             checkNotCancelled();
         }
@@ -147,13 +168,14 @@ final class RunningJob implements Progress {
 
     /** Reads whether a user has cancelled the job. */
     void pollCancellation() {
-        cancelled =
-                Answers.expect(
-                                group.ask(new Query.ListOperations(Optional.of(id()))),
-                                Answer.Operations.class)
-                        .operations()
-                        .stream()
-                        .anyMatch(OperationRow::cancelling);
+        if (Answers.expect(
+                        group.ask(new Query.ListOperations(Optional.of(id()))),
+                        Answer.Operations.class)
+                .operations()
+                .stream()
+                .anyMatch(OperationRow::cancelling)) {
+            cancelled = true;
+        }
     }
 
     boolean isCancelled() {

@@ -281,7 +281,7 @@ final class SnapshotRoutes {
                     SnapshotRevert revert = new SnapshotRevert(job.cluster(), job, job::warn);
                     RevertReport done = revert.run(name, job.rewriteRequest(), false);
                     if (call.flag(DELETE_PREVIOUS)) {
-                        done = SnapshotRevert.deletePrevious(job.cluster(), done);
+                        done = SnapshotRevert.deletePrevious(job.cluster(), done, job::warn);
                     }
                     return JobResult.overwritten(done.bytes(), Optional.of(done.before()));
                 });

@@ -22,16 +22,28 @@ import java.util.function.Function;
  */
 public final class TokenClient implements MetadataClient, ClusterAccess {
 
+    /** The attempt at a job for which a client works. */
+    public interface Attempt {
+        OperationAttempt number();
+
+        /** Throws if another attempt has started. */
+        void beforeQuery();
+
+        void beforeCommand();
+
+        /** Asks the metadata group, and throws if the job was cancelled. */
+        void confirmNotCancelled();
+    }
+
     private final MetadataClient group;
     private final Optional<TlsFiles> tls;
     private final long token;
     private final Optional<RequestKey> key;
-    private final Optional<OperationAttempt> attempt;
-    private final Runnable beforeQuery;
+    private final Optional<Attempt> attempt;
 
     /** Wraps a client, which stays open when this one is closed. */
     public TokenClient(MetadataClient group, Optional<TlsFiles> tls, TokenRow token) {
-        this(group, tls, token.id(), Optional.empty(), Optional.empty(), () -> {});
+        this(group, tls, token.id(), Optional.empty(), Optional.empty());
     }
 
     private TokenClient(
@@ -39,14 +51,12 @@ public final class TokenClient implements MetadataClient, ClusterAccess {
             Optional<TlsFiles> tls,
             long token,
             Optional<RequestKey> key,
-            Optional<OperationAttempt> attempt,
-            Runnable beforeQuery) {
+            Optional<Attempt> attempt) {
         this.group = group;
         this.tls = tls;
         this.token = token;
         this.key = key;
         this.attempt = attempt;
-        this.beforeQuery = beforeQuery;
     }
 
     /** Returns a client on which each type of command takes effect at most once for this key. */
@@ -56,17 +66,12 @@ public final class TokenClient implements MetadataClient, ClusterAccess {
                 tls,
                 token,
                 request,
-                attempt,
-                beforeQuery);
+                attempt);
     }
 
-    /**
-     * Returns a client for a job, whose commands are refused once another attempt has started.
-     *
-     * @param confirm runs before each query, and throws if that is the case
-     */
-    public TokenClient forAttempt(OperationAttempt current, Runnable confirm) {
-        return new TokenClient(group, tls, token, Optional.empty(), Optional.of(current), confirm);
+    /** Returns a client for a job, whose commands are refused once another attempt has started. */
+    public TokenClient forAttempt(Attempt current) {
+        return new TokenClient(group, tls, token, Optional.empty(), Optional.of(current));
     }
 
     @Override
@@ -77,13 +82,20 @@ public final class TokenClient implements MetadataClient, ClusterAccess {
                     return new RequestKey(
                             UUID.nameUUIDFromBytes(name.getBytes(UTF_8)), request.fingerprint());
                 });
-        return group.submit(new Command.OnBehalf(token, commandKey, attempt, command));
+        attempt.ifPresent(Attempt::beforeCommand);
+        return group.submit(
+                new Command.OnBehalf(token, commandKey, attempt.map(Attempt::number), command));
     }
 
     @Override
     public Answer ask(Query query) {
-        beforeQuery.run();
+        attempt.ifPresent(Attempt::beforeQuery);
         return group.ask(query);
+    }
+
+    @Override
+    public void checkNotCancelled() {
+        attempt.ifPresent(Attempt::confirmNotCancelled);
     }
 
     @Override

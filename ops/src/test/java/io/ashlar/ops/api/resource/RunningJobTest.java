@@ -17,10 +17,14 @@ import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.action.SnapshotRevert;
 import io.ashlar.ops.action.Tokens;
 import io.ashlar.ops.api.route.TokenClient;
+import io.ashlar.ops.report.RevertReport;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -154,5 +158,17 @@ class RunningJobTest {
     void anErrorAdvisesNoOptionThatTheApiLacks() {
         start().fail(new StorageException(ErrorCode.IN_USE, "detach its clients, or add --force"));
         assertEquals("detach its clients", shown().error().orElseThrow().detail());
+    }
+
+    @Test
+    void aCancelledRevertKeepsThePreviousContent() {
+        RunningJob job = start();
+        job.setQueued(false);
+        catalog.submit(new Command.CancelOperation(job.id()));
+        RevertReport done = new RevertReport("db@s", 1, "db@until");
+        List<String> warnings = new ArrayList<>();
+        assertEquals(done, SnapshotRevert.deletePrevious(job.cluster(), done, warnings::add));
+        assertEquals(
+                List.of("snapshot 'db@until' was not deleted: the job was cancelled"), warnings);
     }
 }
