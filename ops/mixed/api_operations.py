@@ -24,6 +24,19 @@ def api_backup_and_restore(task: Task) -> None:
     task.verify(task.add(name, capture.image(volume, volume.size).copy(), encrypted=False))
 
 
+@operation(volumes=0)
+def api_clone_volume(task: Task) -> None:
+    """The clone shows one instant, and no attempt leaves its temporary snapshot."""
+    volume, name = operations.create(task), task.name("v")
+    with Capture([volume]) as capture:
+        task.request(Request("POST", f"/v1/volumes/{volume.name}/clone", {"name": name}),
+                     kill_within=0.5)
+    left = task.query("snapshot", "list", volume.name)["snapshots"]
+    if left:
+        raise Violation(f"the clone {name} left the snapshots {left}")
+    task.verify(task.add(name, capture.image(volume, volume.size).copy(), volume.encrypted))
+
+
 @operation(exclusive=True)
 def api_revert(task: Task, volume: Volume) -> None:
     name = operations.snapshot(task, volume)

@@ -164,7 +164,24 @@ def errors():
         assert (error.status, json.loads(error.body)["code"]) == (404, "NOT_FOUND")
 
 
+def cancel_a_revert():
+    volumes.create_volume(ashlar.NewVolume(name="slow", size=32 * MIB))
+    with attached(uri_at_server_1("slow")) as disk:  # reverting it takes a request for each block
+        disk.pwrite((b"\1" * 4096 + bytes(4096)) * 4096, 0)
+    snapshots.create_snapshot("slow", ashlar.NewSnapshot(name="s"))
+    write("slow", 2, 32 * MIB)
+    volumes.change_policy("slow", ashlar.Policy(iops=500))
+    job = snapshots.revert_volume("slow", "s", delete_previous=True)
+    until("progress", lambda: jobs.get_job(job.id).progress > 0)
+    assert finish(jobs.cancel_job(job.id), "failed").cancelled
+    volumes.change_policy("slow", ashlar.Policy(iops=0))
+    finish(ashlar.RewritesApi(client).undo_rewrite("slow"))
+    with attached(uri_at_server_1("slow")) as disk:
+        assert disk.pread(32 * MIB, 0) == b"\2" * 32 * MIB
+    volumes.delete_volume("slow", force=True, snapshots=True)
+
+
 for step in (tutorial, clone_and_rename, backup_and_restore, publish_and_fence, maintenance,
-             errors):
+             errors, cancel_a_revert):
     step()
 print("all steps passed")
