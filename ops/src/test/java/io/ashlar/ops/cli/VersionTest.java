@@ -40,6 +40,7 @@ class VersionTest {
         assertEquals(PROJECT, first("appVersion: (.*)", "kubernetes/chart/Chart.yaml"));
         assertEquals(PROJECT, first("localhost/ashlar:(.*)\"", "kubernetes/2-controller.yaml"));
         assertEquals(PROJECT, first("localhost/ashlar:(.*)\"", "kubernetes/3-node.yaml"));
+        assertEquals(PROJECT, first("__version__ = \"(.*)\"", "cinder/ashlar_cinder/__init__.py"));
         assertEquals(PROJECT, first("ARG VERSION=(.*)", "image/Containerfile"));
         assertEquals(PROJECT, first("REGISTRY/ashlar:(.*)", "docs/kubernetes.md"));
     }
