@@ -5,6 +5,7 @@ import dataclasses
 import json
 import pathlib
 import re
+import uuid
 from collections.abc import Callable, Iterator, Sequence
 
 import nvme_parts
@@ -163,28 +164,34 @@ def bridge_address(stage: Stage) -> str:
 @contextlib.contextmanager
 def boot(stage: Stage, programs: nvme_parts.Programs = nvme_parts.BASIC,
          capture: pathlib.Path | None = None,
-         files: Sequence[tuple[pathlib.Path, str]] = ()) -> Iterator[Host]:
+         files: Sequence[tuple[pathlib.Path, str]] = (), number: int = 0) -> Iterator[Host]:
     """Boots a guest on the cluster's bridge. With qemu's user networking, the guest's connections
     would end in qemu, and the guest would not see a network fault as a real host does.
 
-    `files` are copied to the given places in the guest. Its traffic is written to `capture`."""
+    `files` are copied to the given places in the guest. Its traffic is written to `capture`.
+    Guests that run at the same time need different numbers."""
     programs.fetch()
     bridge = stage.cluster.env["network"]["bridge"]
-    tap = f"{bridge}g"  # qemu creates it, and it disappears with qemu
+    logs = stage.directory / f"host-{number}" if number else stage.directory
+    logs.mkdir(exist_ok=True)
+    host_id = str(uuid.UUID(int=uuid.UUID(HOST_ID).int + number))
+    tap = f"{bridge}g{number or ''}"  # qemu creates it, and it disappears with qemu
     # qemu would copy the header of the network offloads into the capture.
     offloads = "vnet_hdr=off" if capture else "vnet_hdr=on"
     dump = ("-object", f"filter-dump,id=dump,netdev=net,file={capture}") if capture else ()
     with contextlib.closing(Guest(
-            stage.directory, memory=512, extra=[(parts.HERE / "nvme.sh", "/nvme.sh"), *files],
+            logs, memory=512, extra=[(parts.HERE / "nvme.sh", "/nvme.sh"), *files],
             linux=nvme_parts.kernel(stage.kernel), modules=nvme_parts.MODULES + programs.modules,
             devices=("-netdev", f"tap,id=net,ifname={tap},script=no,downscript=no,{offloads}",
-                     "-device", "virtio-net-pci,netdev=net", "-device", "virtio-rng-pci",
+                     "-device", f"virtio-net-pci,netdev=net,mac=52:54:00:12:34:{56 + number}",
+                     "-device", "virtio-rng-pci",
                      "-drive", f"file={programs.image},format=raw,if=virtio,snapshot=on",
                      *dump))) as guest:
         run("ip", "link", "set", tap, "master", bridge, "up")
         host = Host(stage, guest)
-        address = bridge_address(stage).rpartition(".")[0] + ".250"
-        host.do(f". /nvme.sh && prepare_host {address} {HOST_NQN} {HOST_ID}")
+        address = bridge_address(stage).rpartition(".")[0] + f".{250 + number}"
+        host.do(f". /nvme.sh && prepare_host {address} {HOST_NQN.replace(HOST_ID, host_id)}"
+                f" {host_id}")
         stage.say(f"{guest.greeting}, up after {guest.boot_seconds:.1f} s")
         yield host
     for name in sorted(host.published):  # or the next scenario's guest would discover them

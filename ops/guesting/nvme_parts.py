@@ -81,6 +81,11 @@ EXTENDED = Programs(
      "findutils", "gawk", "grep", "gzip", "jq", "kmod", "libc-bin", "mount", "sed", "udev",
      "util-linux"),
     modules=("xfs",))
+PROXMOX = Programs(
+    "proxmox",
+    ("nvme-cli", "perl", "libio-socket-ssl-perl", "libjson-xs-perl", "coreutils", "kmod", "udev",
+     "lvm2", "netbase"))
+OS_BRICK = InstalledSystem("os-brick", (*SYSTEMD.packages, "python3-os-brick"))
 
 
 def kernel(version: str) -> pathlib.Path:
