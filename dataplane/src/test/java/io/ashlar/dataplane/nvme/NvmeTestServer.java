@@ -106,10 +106,11 @@ public final class NvmeTestServer implements SubsystemDirectory, AutoCloseable {
         return volume;
     }
 
-    /** Makes all publications require authentication, which ends their attachments. */
+    /** Makes all publications require authentication, and waits until their attachments end. */
     public void requireAuthentication() {
         requiresAuthentication = true;
         volumes.forEach(volume -> volume.attached().forEach(MemoryVolume::lose));
+        volumes.forEach(volume -> volume.loop().submit(() -> {}).syncUninterruptibly());
     }
 
     long counter(String name) {
