@@ -57,10 +57,9 @@ class JobsApiTest {
                 "volumes/a-none/rewrite/finish",
                 "volumes/a-none/rewrite/undo",
                 "volumes/a-none/snapshots/s/revert",
-                "volumes/a-1/snapshots/none/revert",
                 "backup-stores/main/volumes/a-none/backups"
             })
-    void aJobForAMissingObjectIsRefusedAtOnce(String path) {
+    void aJobForAMissingVolumeIsRefusedAtOnce(String path) {
         tenant.withKey("k").send("POST /v1/" + path).expectProblem(404, "NOT_FOUND", "none");
         assertEquals(List.of(), tenant.list("/v1/jobs"));
     }

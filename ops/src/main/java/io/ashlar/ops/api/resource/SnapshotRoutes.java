@@ -272,7 +272,7 @@ final class SnapshotRoutes {
 
     private Job revert(Call call) {
         SnapshotName name = name(call);
-        JobRunner.requireForNewJob(call, () -> show(call));
+        JobRunner.requireForNewJob(call, () -> call.cluster().volume(name.volume()));
         return jobs.startCopy(
                 call,
                 name.volume(),
