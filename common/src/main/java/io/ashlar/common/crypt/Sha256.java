@@ -1,5 +1,8 @@
 package io.ashlar.common.crypt;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ashlar.common.api.Internal;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
@@ -21,5 +24,11 @@ public final class Sha256 {
     /** The digest as 64 hexadecimal digits. */
     public static String hex(byte[] text) {
         return HexFormat.of().formatHex(digest().digest(text));
+    }
+
+    /** Like {@link #hex}, for text in UTF-8. */
+    @Internal
+    public static String ofText(String text) {
+        return hex(text.getBytes(UTF_8));
     }
 }

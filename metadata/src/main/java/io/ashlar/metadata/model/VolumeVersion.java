@@ -1,11 +1,8 @@
 package io.ashlar.metadata.model;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.ashlar.common.api.Internal;
 import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.id.VolumeId;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -46,9 +43,6 @@ public record VolumeVersion(
             text.append('\n').append(setting);
         }
         labels.forEach((key, value) -> text.append('\n').append(key).append('=').append(value));
-        return id.value()
-                + "-"
-                + HexFormat.of()
-                        .formatHex(Sha256.digest().digest(text.toString().getBytes(UTF_8)), 0, 8);
+        return id.value() + "-" + Sha256.ofText(text.toString()).substring(0, 16);
     }
 }
