@@ -41,9 +41,9 @@ class PagesTest {
 
     private static final Pattern ASHLAR = Pattern.compile("(?:^|[\\s/=(])ashlar( .*)");
 
-    /** A Kubernetes tool and its arguments, in which "ashlar" is a release or a namespace. */
-    private static final Pattern KUBERNETES_TOOL =
-            Pattern.compile("^\\s*(?:helm|kubectl) .*?(?: -- |$)");
+    /** A platform's tool, whose argument "ashlar" is a release, a namespace or a storage type. */
+    private static final Pattern PLATFORM_TOOL =
+            Pattern.compile("^\\s*(?:helm|kubectl|pvesm) .*?(?: -- |$)");
 
     private static final Pattern OPTION = Pattern.compile("(?<!\\S)(--[a-z][a-z-]+)");
 
@@ -135,7 +135,7 @@ class PagesTest {
     void commandsAndTheirOptionsExist() {
         CommandLine ashlar = OptionsPage.ashlar();
         eachLineOfCode((page, line) -> {
-            for (String words : groups(ASHLAR, KUBERNETES_TOOL.matcher(line).replaceFirst(""))) {
+            for (String words : groups(ASHLAR, PLATFORM_TOOL.matcher(line).replaceFirst(""))) {
                 checkCommand(page, ashlar, words.strip());
             }
         });
