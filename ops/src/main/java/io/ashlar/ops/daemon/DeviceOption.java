@@ -17,14 +17,11 @@ import java.util.Optional;
 /** Parses a {@code --device} option: {@code PATH} or {@code PATH=SIZE}. */
 public final class DeviceOption {
 
-    /** The share of the free space that a device uses; the rest is left for other files. */
-    private static final int PERCENT_USED = 90;
-
     private DeviceOption() {}
 
     /**
-     * Parses a device. Without a size, it gets 90% of the free space of its file system. Either
-     * size applies only when the device is first formatted.
+     * Parses a device. Without a size, it gets the {@link DefaultCapacity}. Either size applies
+     * only when the device is first formatted.
      *
      * @throws IllegalArgumentException if the size is invalid
      */
@@ -86,7 +83,10 @@ public final class DeviceOption {
         }
         try {
             long free = Files.getFileStore(existing).getUsableSpace();
-            return new ByteSize(free / 100 * PERCENT_USED / sharers);
+            return new ByteSize(
+                    sharers == 1
+                            ? DefaultCapacity.of(path, free)
+                            : DefaultCapacity.shared(free) / sharers);
         } catch (IOException e) {
             throw new StorageException(
                     ErrorCode.IO,
