@@ -10,6 +10,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.server.ServerIdentity;
 import io.ashlar.dataplane.store.log.DeviceFormat;
 import io.ashlar.dataplane.store.log.DeviceInspector;
+import io.ashlar.dataplane.store.log.DeviceResize;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.RemoveDevice;
 import io.ashlar.metadata.api.Query;
@@ -26,6 +27,8 @@ import io.ashlar.ops.action.MirrorMoves;
 import io.ashlar.ops.cli.image.DeviceReports;
 import io.ashlar.ops.cli.image.MirrorExport;
 import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.daemon.DefaultCapacity;
+import io.ashlar.ops.report.DeviceCapacityReport;
 import io.ashlar.ops.report.DeviceExportReport;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.VerifyReport;
@@ -47,7 +50,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "device",
         description =
-                "Inspects, verifies and exports offline devices, and replaces, "
+                "Inspects, verifies, grows and exports offline devices, and replaces, "
                         + "adopts, drains or removes devices.")
 final class DeviceCommands {
 
@@ -136,6 +139,26 @@ final class DeviceCommands {
         try (DeviceInspector inspector = DeviceInspector.open(directory)) {
             session.print(DeviceReports.of(inspector.report()));
         }
+    }
+
+    @Command(
+            name = "grow",
+            description = {
+                "Raises the capacity of an offline device. It cannot be lowered again.",
+                "The cluster uses the new space when the server starts."
+            })
+    void grow(
+            @Parameters(paramLabel = "DIR") Path directory,
+            @Option(
+                            names = "--size",
+                            paramLabel = "SIZE",
+                            description =
+                                    "The new total capacity (default: what a new device would get there).")
+                    Optional<ByteSize> size) {
+        ByteSize capacity =
+                DeviceResize.grow(
+                        directory, size, available -> DefaultCapacity.of(directory, available));
+        session.print(new DeviceCapacityReport(directory.toString(), capacity.bytes()));
     }
 
     @Command(

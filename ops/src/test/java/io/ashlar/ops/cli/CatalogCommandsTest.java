@@ -81,7 +81,7 @@ class CatalogCommandsTest {
             backup claims, backup delete, backup list, backup prune, backup release, backup repair,
             backup schedules, backup tables, backup verify, rewrite list, hold list, job list,
             bench, attach, detach, server list, status, explain, doctor, events, top, df, console,
-            device adopt, device describe, device export, device inspect, device replace,
+            device adopt, device describe, device export, device grow, device inspect, device replace,
             device verify, balance, token list, metadata add, metadata check, metadata export,
             metadata import, metadata override, metadata readdress, metadata rebuild,
             metadata remove, metadata transfer, config check, config example,

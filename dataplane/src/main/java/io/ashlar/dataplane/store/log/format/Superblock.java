@@ -5,7 +5,7 @@ import io.ashlar.common.id.DeviceId;
 import java.nio.ByteBuffer;
 
 /**
- * A device's identity and geometry. It is written once, when the device is formatted.
+ * A device's identity and geometry. Only the capacity ever changes, and only upwards.
  *
  * @param device the device's id
  * @param cluster the cluster that the device belongs to

@@ -1,0 +1,13 @@
+package io.ashlar.ops.report;
+
+import io.ashlar.common.api.Internal;
+import io.ashlar.common.config.ByteSize;
+
+/** A device's capacity in bytes, after {@code device grow}. */
+@Internal
+public record DeviceCapacityReport(String device, long capacity) implements Report {
+    @Override
+    public String text() {
+        return "device %s has a capacity of %s".formatted(device, new ByteSize(capacity));
+    }
+}
