@@ -118,7 +118,8 @@ final class DeviceCore {
         if (opened.resumeAt() != 0) {
             tail.resumeAt(opened.resumeAt());
         }
-        this.space = new SpacePolicy(device.segments, tail, device.cache);
+        this.space =
+                new SpacePolicy(device.segments, tail, device.cache, options.checkpointBytes());
         this.admission = new SpaceAdmission(device, space);
         this.reservation =
                 new SpaceReservation(device.log, device.segments, space::segmentsToPreallocate);

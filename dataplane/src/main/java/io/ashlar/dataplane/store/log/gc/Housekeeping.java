@@ -29,9 +29,6 @@ public final class Housekeeping {
     private static final long CLEAN_BYTES_PER_STEP = 512 << 10;
     private static final long CLEAN_BYTES_WHEN_SHORT = 4 << 20;
 
-    /** Fuller segments are not cleaned, because that would cost more than it gains. */
-    private static final double MAX_UTILIZATION = 0.85;
-
     /** The highest utilization of a segment that is cleaned while requests wait for space. */
     private static final double MAX_UTILIZATION_WHEN_BLOCKED = 0.97;
 
@@ -244,7 +241,7 @@ public final class Housekeeping {
     private void clean(boolean needed) throws IOException {
         if (needed || space.isVeryShort()) {
             debt.cancel();
-            gainSpace(needed ? MAX_UTILIZATION_WHEN_BLOCKED : MAX_UTILIZATION);
+            gainSpace(needed ? MAX_UTILIZATION_WHEN_BLOCKED : space.worthCleaningUtilization());
         } else if (cleans()) {
             payDebt();
         } else if (compacts() && compaction.step(() -> progressed() ? emptied() : 0)) {
@@ -253,7 +250,7 @@ public final class Housekeeping {
     }
 
     private void payDebt() throws IOException {
-        if (cleaner.active() || pick(MAX_UTILIZATION)) {
+        if (cleaner.active() || pick(space.worthCleaningUtilization())) {
             double utilization = cleaner.victimUtilization();
             long passed = cleaner.stepWithoutBlocking(budget(), debt.victimBytes(utilization));
             debt.cleaned(passed, utilization);

@@ -13,8 +13,9 @@ import io.ashlar.dataplane.store.log.state.Segments;
  *
  * <p>Some segments are reserved, and cannot be used for new data, so that trims, zeroing, repairs,
  * garbage collection and checkpoints can always proceed (protocol.md, guarantee P8). Live data may
- * fill 13/16 of the other segments. At a higher utilization, write amplification would be large,
- * and storing the changed block maps would use as much space as garbage collection frees.
+ * fill 13/16 of the other segments, or more on a large device ({@link PoolSizing}). At a higher
+ * utilization, write amplification would be large, and storing the changed block maps would use as
+ * much space as garbage collection frees.
  *
  * <p>The device reports less free space than it really has; the difference is the margin. A
  * coordinator checks the reported space before it gives a write a sequence number, but other
@@ -52,6 +53,7 @@ public final class SpacePolicy {
     /** The fraction of a segment that may stay unused because the next record does not fit. */
     private static final double WASTE = 0.15;
 
+    private static final double WORTH_CLEANING = 0.85;
     private static final long LARGEST_HEADROOM = 1L << 30;
 
     /**
@@ -65,16 +67,18 @@ public final class SpacePolicy {
     private final Segments segments;
     private final LogTail tail;
     private final MapPageCache maps;
+    private final PoolSizing sizing;
     private final int reserve;
     private final long margin;
     private long keptWhenStuck = NOT_STUCK;
     private boolean hasHeadroom = true;
 
-    public SpacePolicy(Segments segments, LogTail tail, MapPageCache maps) {
+    public SpacePolicy(Segments segments, LogTail tail, MapPageCache maps, long checkpointBytes) {
+        this.sizing = PoolSizing.of(segments.segmentBytes(), checkpointBytes);
         this.segments = segments;
         this.tail = tail;
         this.maps = maps;
-        this.reserve = CLEANER_SEGMENTS + Math.max(1, segments.count() / 64);
+        this.reserve = CLEANER_SEGMENTS + sizing.pool(segments.count(), 64);
         this.margin = margin(segments);
     }
 
@@ -195,7 +199,7 @@ public final class SpacePolicy {
     }
 
     private int veryShortSegments() {
-        return reserve + Math.max(1, segments.count() / 128);
+        return reserve + sizing.pool(segments.count(), 128);
     }
 
     /**
@@ -218,7 +222,7 @@ public final class SpacePolicy {
 
     /** Returns the number of segments over which the shortage grows by 1. */
     private int rampSegments() {
-        return Math.max(1, segments.count() / 64);
+        return sizing.pool(segments.count(), 64);
     }
 
     /**
@@ -232,6 +236,11 @@ public final class SpacePolicy {
         return spare / segments.segmentBytes() - 1 - WASTE;
     }
 
+    /** Returns the utilization above which cleaning a segment costs more than it gains. */
+    public double worthCleaningUtilization() {
+        return WORTH_CLEANING + sizing.extraFill(segments.count());
+    }
+
     /** Returns whether storing the dirty map pages would take over half of the free segments. */
     public boolean needsCheckpoint() {
         return checkpointBytes() * 2 > bytesOf(Math.max(1, segments.free() - 1));
@@ -239,7 +248,7 @@ public final class SpacePolicy {
 
     /** Returns the number of segments to clean before one checkpoint frees them together. */
     public int emptiedBeforeCheckpoint() {
-        return Math.max(1, segments.count() / 32);
+        return sizing.pool(segments.count(), 32);
     }
 
     /** Returns the reported free space in bytes of block data, excluding the margin. */
@@ -263,7 +272,10 @@ public final class SpacePolicy {
 
     /** Returns the free space including the margin. It is negative if the limit is exceeded. */
     private long admittedBytes() {
-        long usable = (long) (segments.count() - reserve) * tail.maxRecordBytes() / 16 * 13;
+        long usable =
+                sizing.liveLimit(
+                        segments.count(),
+                        (long) (segments.count() - reserve) * tail.maxRecordBytes());
         long available = usable - segments.keptBlocks() * BLOCK_COST;
         return available / BLOCK_COST * Blocks.SIZE;
     }
