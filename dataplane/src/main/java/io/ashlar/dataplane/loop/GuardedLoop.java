@@ -1,10 +1,13 @@
 package io.ashlar.dataplane.loop;
 
+import io.ashlar.common.api.Internal;
 import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -60,6 +63,9 @@ public final class GuardedLoop extends SingleThreadIoEventLoop {
     private volatile boolean ended;
     private @Nullable Runnable borrower;
 
+    /** Further attempts to borrow the thread, for when the scheduled call has ended or blocks. */
+    private final Queue<Runnable> nextBorrowers = new ArrayDeque<>();
+
     GuardedLoop(IoEventLoopGroup parent, Executor threads, IoHandlerFactory handlers) {
         super(
                 parent,
@@ -80,6 +86,25 @@ public final class GuardedLoop extends SingleThreadIoEventLoop {
         }
         borrower = call;
         return true;
+    }
+
+    /**
+     * Like {@link #lend}, but waits for a call that is already scheduled. It runs {@code declined}
+     * instead if that call blocks, or the loop is shutting down.
+     */
+    @Internal
+    public void lendSoon(Runnable call, Runnable declined) {
+        if (borrower != null) {
+            nextBorrowers.add(() -> lendSoon(call, declined));
+        } else if (!lend(call)) {
+            declined.run();
+        }
+    }
+
+    private void retryBorrowers() {
+        for (int left = nextBorrowers.size(); left > 0; left--) {
+            safeExecute(nextBorrowers.remove());
+        }
     }
 
     @Override
@@ -141,6 +166,7 @@ public final class GuardedLoop extends SingleThreadIoEventLoop {
             wakeup(false);
             handedBack.acquireUninterruptibly();
         }
+        retryBorrowers();
         runAllTasks(TASKS_NANOS);
         if (isShuttingDown()) {
             execute(() -> {}); // the task meant to wake the loop may just have been consumed
@@ -176,6 +202,7 @@ public final class GuardedLoop extends SingleThreadIoEventLoop {
     }
 
     private void runAsGuard(long state) {
+        retryBorrowers();
         while (!wantedBack) {
             try {
                 super.runIo();

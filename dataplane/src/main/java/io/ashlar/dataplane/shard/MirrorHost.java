@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -52,13 +53,15 @@ public final class MirrorHost {
     private final Local local;
     private final Devices devices;
     private final LoopLender lender;
+    private final Executor loop;
     private final Map<MirrorId, Hosted> mirrors = new HashMap<>();
     private final Map<Long, ReplyPath> paths = new HashMap<>();
     private final Map<ReplyPath, Long> numbers = new HashMap<>();
     private final List<DeviceStore> plugged = new ArrayList<>();
     private long nextPath = 1;
 
-    MirrorHost(Shard shard, Local local, Devices devices, LoopLender lender) {
+    MirrorHost(Shard shard, Local local, Devices devices, LoopLender lender, Executor loop) {
+        this.loop = loop;
         this.lender = lender;
         this.shard = shard;
         this.local = local;
@@ -301,7 +304,7 @@ public final class MirrorHost {
                 device.submitPlugged(
                         mirror,
                         request,
-                        shard.loop(),
+                        loop,
                         got -> {
                             devices.backlog().give(bytes);
                             answer.accept(got);

@@ -92,7 +92,7 @@ public final class Shard implements AutoCloseable {
         this.control = control;
         this.ticker = new Ticker(loop, liveness, this::tick);
         this.lender = new LoopLender(loop);
-        this.mirrors = new MirrorHost(this, local, devices, lender);
+        this.mirrors = new MirrorHost(this, local, devices, lender, ShardReadLoop.of(loop));
         this.links = new Links(this, index, peers, liveness);
         this.leases = new Leases(local, new Port(), control, new LeaseLog(notes));
         this.readers = new SnapshotReaders(this);

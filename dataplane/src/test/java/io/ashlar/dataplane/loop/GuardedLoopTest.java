@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.loop;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -8,10 +9,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.netty.util.concurrent.Future;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -117,5 +123,22 @@ final class GuardedLoopTest {
             }
         }
         assertEquals(sent, loop.submit(() -> counted).get());
+    }
+
+    @Test
+    void aCallThatWaitsForAHungOneIsDeclined() throws Exception {
+        BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+        loop.execute(() -> {
+            loop.lendSoon(() -> seen.add("first"), () -> seen.add("not first"));
+            loop.lendSoon(disk::join, () -> seen.add("not second"));
+            loop.lendSoon(() -> seen.add("third"), () -> seen.add("not third"));
+        });
+        // On a busy machine, the guard may take even the first call for blocked.
+        assertEquals(
+                Set.of("first", "not third"),
+                Stream.generate(() -> assertDoesNotThrow(seen::take))
+                        .filter(one -> !one.equals("not second"))
+                        .limit(2)
+                        .collect(Collectors.toSet()));
     }
 }

@@ -215,7 +215,7 @@ final class ServerCommand implements Runnable {
             names = "--inline-io",
             paramLabel = "on|off",
             description =
-                    "Lets event loops do small disk writes themselves, for lower "
+                    "Lets event loops do small disk reads and writes themselves, for lower "
                             + "latency (default: on).")
     private OnOff inlineIo = OnOff.ON;
 

@@ -16,11 +16,16 @@ enum Aio {
     // struct iocb
     static final int REQUEST_BYTES = 64;
     static final int TAG = 0;
+    static final int READ_FLAGS = 12;
     static final int OPCODE = 16;
     static final int DESCRIPTOR = 20;
     static final int ADDRESS = 24;
     static final int LENGTH = 32;
     static final int OFFSET = 40;
+    static final int FLAGS = 56;
+    static final int EVENT_DESCRIPTOR = 60;
+    static final int RWF_NOWAIT = 8;
+    static final int IOCB_FLAG_RESFD = 1;
     static final short PREAD = 0;
     static final short PWRITE = 1;
 

@@ -33,6 +33,7 @@ final class ChannelFile implements DeviceFile {
     private volatile Optional<DirectWriter> directWriter = Optional.empty();
     private Optional<CachedFile> cached = Optional.empty();
     private Optional<DirectBatchReader> batchReader = Optional.empty();
+    private Optional<NativeFile> asyncFile = Optional.empty();
 
     ChannelFile(Path path, FileChannel channel, Headroom headroom) throws IOException {
         this.headroom = headroom;
@@ -232,6 +233,21 @@ final class ChannelFile implements DeviceFile {
     }
 
     @Override
+    public Optional<AsyncReader> asyncReader() {
+        if (asyncFile.isEmpty()) {
+            try {
+                asyncFile = Optional.of(Aio.supported(NativeFile.openDirect(path)));
+            } catch (IOException | LinkageError e) {
+                LOG.debug(
+                        "asynchronous direct reads are unavailable for {}, using the page cache: {}",
+                        path,
+                        Reason.of(e));
+            }
+        }
+        return asyncFile.map(file -> LoopReads.of(file, this::isInFlight));
+    }
+
+    @Override
     public void sync() throws IOException {
         settle();
         channel.force(false); // fdatasync, which also syncs a changed length
@@ -242,6 +258,8 @@ final class ChannelFile implements DeviceFile {
         channel.close();
         directWriter.ifPresent(DirectWriter::close);
         batchReader.ifPresent(DirectBatchReader::close);
+        asyncFile.ifPresent(NativeFile::close);
+        asyncFile = Optional.empty();
         if (cached.isPresent()) {
             CachedFile bytes = cached.get();
             cached = Optional.empty(); // makes close() idempotent

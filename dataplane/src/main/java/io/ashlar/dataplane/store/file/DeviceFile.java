@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.store.file;
 
+import io.ashlar.common.api.Internal;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -59,6 +60,12 @@ public interface DeviceFile extends ByteSource, ByteSink, AutoCloseable {
      * this file.
      */
     default Optional<BatchReader> batchReader() {
+        return Optional.empty();
+    }
+
+    /** Like {@link #batchReader}, for short reads on event loops. */
+    @Internal
+    default Optional<AsyncReader> asyncReader() {
         return Optional.empty();
     }
 

@@ -30,6 +30,7 @@ enum SystemCall {
     MUNMAP,
     MINCORE,
     GETPAGESIZE,
+    EVENTFD,
     SYSCALL;
 
     private static final StructLayout STATE = Linker.Option.captureStateLayout();

@@ -3,6 +3,7 @@ package io.ashlar.dataplane.store.log;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.store.Lender;
+import io.ashlar.dataplane.store.ReadLoop;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
@@ -122,8 +123,12 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
     }
 
     /** Enqueues a request. The device thread may stay parked until {@link #wake}. */
-    void submit(MirrorId mirror, StoreRequest request, Consumer<StoreAnswer> reply) {
-        if (request instanceof StoreRequest.Read read && fastPath.take(mirror, read, reply)) {
+    void submit(
+            MirrorId mirror,
+            StoreRequest request,
+            Consumer<StoreAnswer> reply,
+            @Nullable ReadLoop loop) {
+        if (request instanceof StoreRequest.Read read && fastPath.take(mirror, read, reply, loop)) {
             return;
         }
         synchronized (gate) {

@@ -10,6 +10,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.store.DeviceStore;
 import io.ashlar.dataplane.store.Lender;
+import io.ashlar.dataplane.store.ReadLoop;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
@@ -191,7 +192,7 @@ public final class LogStore implements DeviceStore {
     @Override
     public void submit(MirrorId mirror, StoreRequest request, Consumer<StoreAnswer> reply) {
         count(request);
-        thread.submit(mirror, request, reply);
+        thread.submit(mirror, request, reply, null);
         unplug();
     }
 
@@ -199,7 +200,11 @@ public final class LogStore implements DeviceStore {
     public void submitPlugged(
             MirrorId mirror, StoreRequest request, Executor at, Consumer<StoreAnswer> reply) {
         count(request);
-        thread.submit(mirror, request, thread.deliverOn(at, reply));
+        thread.submit(
+                mirror,
+                request,
+                thread.deliverOn(at, reply),
+                at instanceof ReadLoop loop ? loop : null);
     }
 
     private void count(StoreRequest request) {

@@ -103,7 +103,7 @@ final class FastPathReadsTest {
     }
 
     private boolean take(long first, int count) {
-        return quick.take(M1, new StoreRequest.Read(range(first, count)), answers::add);
+        return quick.take(M1, new StoreRequest.Read(range(first, count)), answers::add, null);
     }
 
     private Payload answered() {
@@ -143,7 +143,7 @@ final class FastPathReadsTest {
     void leavesLongAndInvalidReadsToTheDeviceThread() {
         assertFalse(take(0, 17));
         assertFalse(take(BLOCKS, 1));
-        assertFalse(quick.take(M2, new StoreRequest.Read(range(0, 1)), answers::add));
+        assertFalse(quick.take(M2, new StoreRequest.Read(range(0, 1)), answers::add, null));
         device.settle(M1, new StoreRequest.Drop());
         assertFalse(take(0, 1));
         assertEquals(List.of(), answers);
@@ -198,7 +198,8 @@ final class FastPathReadsTest {
                 other.take(
                         M1,
                         new StoreRequest.Read(range(10, 1)),
-                        answer -> left.completeExceptionally(new AssertionError(answer))));
+                        answer -> left.completeExceptionally(new AssertionError(answer)),
+                        null));
         cache.has = true;
         reuseAllSegments();
         diskReads.start();
@@ -214,7 +215,7 @@ final class FastPathReadsTest {
         cache.has = false;
         CompletableFuture<StoreAnswer> answer = new CompletableFuture<>();
         BlockRange range = range(9, 5);
-        assertTrue(quick.take(M1, new StoreRequest.Read(range), answer::complete));
+        assertTrue(quick.take(M1, new StoreRequest.Read(range), answer::complete, null));
         assertTrue(quick.busy());
         assertFalse(answer.isDone());
         diskReads.start();

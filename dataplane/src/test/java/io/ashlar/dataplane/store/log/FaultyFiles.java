@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.store.log;
 
+import io.ashlar.dataplane.store.file.AsyncReader;
 import io.ashlar.dataplane.store.file.BatchReader;
 import io.ashlar.dataplane.store.file.ByteSource;
 import io.ashlar.dataplane.store.file.CachedBytes;
@@ -45,6 +46,10 @@ final class FaultyFiles implements DeviceFiles {
         /** Intercepts batched direct reads. {@code through} performs ordinary reads. */
         default Optional<BatchReader> batchReader(DeviceFile file, BatchReader through) {
             return Optional.of(through);
+        }
+
+        default Optional<AsyncReader> asyncReader(DeviceFile file) {
+            return Optional.empty();
         }
 
         default void close(String name, DeviceFile file) throws IOException {
@@ -147,6 +152,11 @@ final class FaultyFiles implements DeviceFiles {
         @Override
         public Optional<BatchReader> batchReader() {
             return fault.batchReader(file, new PlainBatchReader(this));
+        }
+
+        @Override
+        public Optional<AsyncReader> asyncReader() {
+            return fault.asyncReader(file);
         }
 
         @Override

@@ -1,19 +1,24 @@
 package io.ashlar.dataplane.store.log.read;
 
 import io.ashlar.common.block.BlockRange;
+import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.dataplane.store.ReadLoop;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.CachedBytes;
 import io.ashlar.dataplane.store.log.state.BlockMap;
 import io.ashlar.dataplane.store.log.state.Device;
+import io.ashlar.dataplane.store.log.state.LogRange;
 import io.ashlar.dataplane.store.log.state.MapPage;
 import io.ashlar.dataplane.store.log.state.MirrorState;
 import io.ashlar.dataplane.store.log.state.PendingChanges;
 import io.ashlar.dataplane.store.log.write.LogTail;
 import java.io.IOException;
 import java.lang.invoke.VarHandle;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -21,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves short reads without the device thread. The submitting thread looks up the blocks and
- * answers from the page cache, or hands the read to {@link DiskReads} on a miss. The submitting
- * thread never waits for the disk or for the device thread. If any check below fails, the read is
- * repeated on the device thread.
+ * answers from the page cache, or on a miss hands the read to {@link DirectReads} or {@link
+ * DiskReads}. The submitting thread never waits for the disk or for the device thread. If any check
+ * below fails, the read is repeated on the device thread.
  *
  * <p>A read returns the data that the block map pointed to at some moment between request and
  * reply, for these reasons:
@@ -54,6 +59,8 @@ public final class FastPathReads implements AutoCloseable {
     private final LogTail tail;
     private final BooleanSupplier failed;
     private final DiskReads disk;
+    private final DirectReads direct;
+    private final CacheAdmission admission = new CacheAdmission();
     private final Fallback fallback;
     private final @Nullable CachedBytes cache;
     private volatile boolean closed;
@@ -73,6 +80,7 @@ public final class FastPathReads implements AutoCloseable {
         this.tail = tail;
         this.failed = failed;
         this.disk = disk;
+        this.direct = new DirectReads(device);
         this.fallback = fallback;
         this.cache = device.cached;
     }
@@ -80,8 +88,14 @@ public final class FastPathReads implements AutoCloseable {
     /**
      * Tries to serve a read. Returns false if the caller must submit it to the device thread.
      * Thread-safe.
+     *
+     * @param loop the event loop of the caller, if that can read from the disk
      */
-    public boolean take(MirrorId id, StoreRequest.Read request, Consumer<StoreAnswer> reply) {
+    public boolean take(
+            MirrorId id,
+            StoreRequest.Read request,
+            Consumer<StoreAnswer> reply,
+            @Nullable ReadLoop loop) {
         PendingChanges pending = device.pendingByMirror.known(id);
         if (cache == null
                 || pending == null
@@ -93,7 +107,10 @@ public final class FastPathReads implements AutoCloseable {
         try {
             lookup = closed ? null : lookup(pending, request.range());
             if (lookup != null && !lookup.read.runCached(cache)) {
-                disk.add(new DiskRead(id, request, lookup, reply));
+                DiskRead miss = new DiskRead(id, request, lookup, reply);
+                if (loop == null || !miss.fetchDirectly(loop)) {
+                    disk.add(miss);
+                }
                 return true;
             }
         } finally {
@@ -102,6 +119,7 @@ public final class FastPathReads implements AutoCloseable {
         if (lookup == null || !lookup.isValid()) {
             return false;
         }
+        admission.hit();
         reply.accept(lookup.answer()); // after leave(): the reply may close the device
         return true;
     }
@@ -184,6 +202,28 @@ public final class FastPathReads implements AutoCloseable {
             this.reply = reply;
         }
 
+        boolean fetchDirectly(ReadLoop loop) {
+            List<BlockRead.Piece> pieces = lookup.read.missingPieces();
+            List<LogRange> ranges = new ArrayList<>(pieces.size());
+            pieces.forEach(
+                    piece -> ranges.add(new LogRange(piece.at(), piece.count() << Blocks.SHIFT)));
+            return !admission.admits(ranges.getFirst())
+                    && direct.fetch(
+                            loop,
+                            ranges,
+                            (bytes, i) -> lookup.read.takeIfValid(pieces.get(i), bytes, 0),
+                            this::fetchedDirectly);
+        }
+
+        /** Only a read through the page cache can declare a block bad. */
+        private void fetchedDirectly() {
+            if (lookup.read.missingPieces().isEmpty()) {
+                answer();
+            } else {
+                disk.add(this);
+            }
+        }
+
         @Override
         public boolean begin() {
             return cache != null && lookup.read.fetch(cache);
@@ -212,7 +252,7 @@ public final class FastPathReads implements AutoCloseable {
 
     /** Returns whether disk reads are in flight. */
     public boolean busy() {
-        return disk.busy();
+        return direct.busy() || disk.busy(); // in the order in which a read passes them
     }
 
     /** Refuses all further reads. */

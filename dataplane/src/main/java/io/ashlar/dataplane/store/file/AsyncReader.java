@@ -1,0 +1,25 @@
+package io.ashlar.dataplane.store.file;
+
+import io.ashlar.common.api.Internal;
+import io.ashlar.dataplane.store.ReadLoop;
+import java.lang.foreign.MemorySegment;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads short ranges of a file with direct I/O, on the caller's event loop. It reports no errors:
+ * the caller must read a range that it did not receive through the page cache.
+ */
+@Internal
+public interface AsyncReader {
+    /** The maximum length of a range, in bytes. */
+    int MAX_BYTES = 16 << 10;
+
+    /**
+     * Starts a read, or returns false. The file must stay open until it has ended.
+     *
+     * @param ended runs once, later, on the loop. It gets the bytes, which are valid only in that
+     *     call, or null
+     */
+    boolean read(ReadLoop loop, long at, int length, Consumer<@Nullable MemorySegment> ended);
+}

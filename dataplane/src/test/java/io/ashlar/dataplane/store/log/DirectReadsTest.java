@@ -1,0 +1,188 @@
+package io.ashlar.dataplane.store.log;
+
+import static io.ashlar.dataplane.store.log.Samples.M1;
+import static io.ashlar.dataplane.store.log.Samples.payload;
+import static io.ashlar.dataplane.store.log.Samples.range;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.block.Payload;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.dataplane.journal.Change;
+import io.ashlar.dataplane.store.ReadLoop;
+import io.ashlar.dataplane.store.StoreAnswer;
+import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.dataplane.store.file.AsyncReader;
+import io.ashlar.dataplane.store.log.format.Superblock;
+import io.ashlar.dataplane.store.log.read.DiskReads;
+import io.ashlar.dataplane.store.log.read.FastPathReads;
+import io.ashlar.dataplane.store.log.state.BlockMap;
+import io.ashlar.dataplane.store.log.state.Segments;
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Tests direct reads on an event loop, with controlled interleavings. Nothing is in the page cache.
+ */
+final class DirectReadsTest {
+    private static final StoreAnswer REPEATED =
+            new StoreAnswer.Failed(ErrorCode.IO, "repeated on the device thread");
+
+    private final ForgetfulDisk disk = new ForgetfulDisk();
+    private final DiskReads diskReads = new DiskReads("test", 4);
+    private final Queue<Started> started = new ArrayDeque<>();
+    private long seq;
+    private BenchDevice device;
+    private FastPathReads reads;
+
+    /** A direct read, with the bytes that the disk had when it began. */
+    private record Started(MemorySegment bytes, Consumer<@Nullable MemorySegment> ended) {}
+
+    private static final class UnusedLoop implements ReadLoop {
+        @Override
+        public void execute(Runnable task) {
+            throw new AssertionError();
+        }
+
+        @Override
+        public boolean watch(int eventDescriptor, Runnable signalled, Runnable closed) {
+            throw new AssertionError();
+        }
+
+        @Override
+        public void lendSoon(Runnable call, Runnable declined) {
+            throw new AssertionError();
+        }
+
+        @Override
+        public <T> T shared(Class<T> type, Function<ReadLoop, T> create) {
+            throw new AssertionError();
+        }
+    }
+
+    @BeforeEach
+    void open() throws IOException {
+        DeviceFormat.format(
+                disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, 16L << 20, 1 << 20, 512));
+        AsyncReader reader =
+                (_, at, length, ended) ->
+                        started.add(
+                                new Started(
+                                        MemorySegment.ofArray(disk.content("log"))
+                                                .asSlice(at, length),
+                                        ended));
+        device =
+                new BenchDevice(
+                        new FaultyFiles(disk, new EmptyPageCache(_ -> reader)),
+                        new DeviceEnvironment(Samples.boot("boot-1"), () -> 5),
+                        new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 4, 1));
+        device.settle(M1, new StoreRequest.Create(Samples.label(1, 16 << 8)));
+        reads = device.fastPathReads(diskReads, (_, _, reply) -> reply.accept(REPEATED));
+        write(10, payload(1, 2));
+    }
+
+    @AfterEach
+    void close() {
+        diskReads.close();
+    }
+
+    private void write(long first, Payload data) {
+        seq++;
+        Change change = new Change.Data(range(first, data.blocks()), data);
+        assertEquals(
+                new StoreAnswer.Done(), device.settle(M1, Samples.write(1, seq, change, seq - 1)));
+    }
+
+    private CompletableFuture<StoreAnswer> read(int count) {
+        CompletableFuture<StoreAnswer> answer = new CompletableFuture<>();
+        assertTrue(
+                reads.take(
+                        M1,
+                        new StoreRequest.Read(range(10, count)),
+                        answer::complete,
+                        new UnusedLoop()));
+        return answer;
+    }
+
+    /** Returns the number of direct reads that it has completed. */
+    private int completeAll() {
+        int count = 0;
+        for (; !started.isEmpty(); count++) {
+            assertTrue(reads.busy());
+            Started next = started.remove();
+            next.ended.accept(next.bytes);
+        }
+        return count;
+    }
+
+    private static Payload data(CompletableFuture<StoreAnswer> answer) {
+        return assertInstanceOf(StoreAnswer.Blocks.class, answer.join()).payload();
+    }
+
+    private void reuseAllSegments() {
+        Segments segments = device.device().segments;
+        long end = segments.nextGeneration() + 3L * segments.count();
+        while (segments.nextGeneration() < end) {
+            write(256, payload(seq, 200));
+        }
+    }
+
+    @Test
+    void answersWhenAllPiecesHaveArrived() {
+        write(13, payload(2, 1));
+        CompletableFuture<StoreAnswer> answer = read(4);
+        assertEquals(2, completeAll());
+        assertFalse(reads.busy());
+        assertEquals(payload(1, 2), data(answer).slice(0, 2));
+        assertEquals(Payload.zeros(1), data(answer).slice(2, 1));
+        assertEquals(payload(2, 1), data(answer).slice(3, 1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aFailedOrWrongReadIsRepeatedThroughThePageCache(boolean fails) {
+        CompletableFuture<StoreAnswer> answer = read(2);
+        Started first = started.remove();
+        first.ended.accept(fails ? null : first.bytes.fill((byte) 7));
+        assertFalse(answer.isDone());
+        assertTrue(reads.busy());
+        diskReads.start();
+        assertEquals(payload(1, 2), data(answer));
+    }
+
+    @Test
+    void neverReturnsADamagedBlock() {
+        disk.flip("log", map().pageOf(10).at(10) * 8);
+        CompletableFuture<StoreAnswer> answer = read(2);
+        assertEquals(1, completeAll());
+        diskReads.start();
+        assertEquals(REPEATED, answer.join());
+    }
+
+    @Test
+    void doesNotTrustASegmentThatWasReused() {
+        CompletableFuture<StoreAnswer> answer = read(2);
+        write(10, payload(2, 2));
+        reuseAllSegments();
+        completeAll();
+        assertEquals(REPEATED, answer.join());
+    }
+
+    private BlockMap map() {
+        return Objects.requireNonNull(device.device().mirrors.get(M1)).map;
+    }
+}
