@@ -112,6 +112,7 @@ final class MapMissQueue {
 
     private List<LogRange> collect(QueuedRequest request, Lookup lookup) {
         try {
+            device.cache.installOffered();
             return rangesOf(request, lookup);
         } catch (UncheckedIOException | OutOfMemoryError e) {
             return List.of(); // the request loads its pages itself, and handles the error

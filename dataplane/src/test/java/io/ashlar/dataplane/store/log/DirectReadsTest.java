@@ -6,6 +6,7 @@ import static io.ashlar.dataplane.store.log.Samples.range;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.Payload;
@@ -23,7 +24,9 @@ import io.ashlar.dataplane.store.log.state.Segments;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -33,6 +36,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -184,5 +188,78 @@ final class DirectReadsTest {
 
     private BlockMap map() {
         return Objects.requireNonNull(device.device().mirrors.get(M1)).map;
+    }
+
+    private void evictMapPage() {
+        for (int i = 0; map().peek(10).isPresent(); i++) {
+            write((1 + i % 15) * 256L, payload(i, 1));
+        }
+    }
+
+    /** Any request makes the device thread cache the pages that were fetched. */
+    private void runDeviceThread() {
+        device.ask(M1, new StoreRequest.Sync());
+    }
+
+    @Test
+    void readsAMapPageAndItsDeltaOnce() {
+        evictMapPage();
+        write(11, payload(2, 1));
+        evictMapPage();
+        long fetches = device.device().cache.fetches();
+        CompletableFuture<StoreAnswer> answer = read(2);
+        assertEquals(4, completeAll());
+        assertEquals(payload(1, 2).slice(0, 1), data(answer).slice(0, 1));
+        assertEquals(payload(2, 1), data(answer).slice(1, 1));
+        write(12, payload(3, 1));
+        assertEquals(fetches, device.device().cache.fetches());
+
+        evictMapPage(); // the next delta must include the fetched one
+        assertEquals(answer.join(), device.settle(M1, new StoreRequest.Read(range(10, 2))));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anOutdatedMapPageIsNeitherUsedNorCached(boolean evictedAgain) {
+        evictMapPage();
+        CompletableFuture<StoreAnswer> answer = read(2);
+        write(10, payload(2, 2));
+        if (evictedAgain) {
+            evictMapPage();
+        }
+        completeAll();
+        StoreAnswer current = new StoreAnswer.Blocks(payload(2, 2));
+        assertEquals(evictedAgain ? REPEATED : current, answer.join());
+        assertEquals(current, device.settle(M1, new StoreRequest.Read(range(10, 2))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,true", "0,false", "1,true", "1,false"})
+    void aFailedOrWrongMapReadIsLeftToTheDeviceThread(int part, boolean fails) {
+        evictMapPage();
+        write(11, payload(2, 1));
+        evictMapPage();
+        CompletableFuture<StoreAnswer> answer = read(2);
+        Started bad = List.copyOf(started).get(part);
+        started.remove(bad);
+        bad.ended.accept(fails ? null : bad.bytes.fill((byte) 0));
+        completeAll();
+        assertEquals(REPEATED, answer.join());
+        runDeviceThread();
+        assertEquals(Optional.empty(), map().peek(10));
+    }
+
+    @Test
+    void theMapPageOfADroppedMirrorDoesNotServeItsSuccessor() {
+        evictMapPage();
+        BlockMap dropped = map();
+        CompletableFuture<StoreAnswer> answer = read(2);
+        device.settle(M1, new StoreRequest.Drop());
+        device.settle(M1, new StoreRequest.Create(Samples.label(1, 16 << 8)));
+        device.pass(1);
+        completeAll();
+        runDeviceThread();
+        assertEquals(Payload.zeros(2), data(answer));
+        assertNull(dropped.loaded(0));
     }
 }

@@ -10,6 +10,7 @@ import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.CachedBytes;
 import io.ashlar.dataplane.store.log.state.BlockMap;
 import io.ashlar.dataplane.store.log.state.Device;
+import io.ashlar.dataplane.store.log.state.FetchedPage;
 import io.ashlar.dataplane.store.log.state.LogRange;
 import io.ashlar.dataplane.store.log.state.MapPage;
 import io.ashlar.dataplane.store.log.state.MirrorState;
@@ -38,7 +39,9 @@ import org.jspecify.annotations.Nullable;
  *       unanswered change to the pages being read, and none to the mirror as a whole, such as its
  *       creation or deletion. A change that has been answered is already in the map and in the
  *       file. A read may overtake other reads, syncs and all other requests.
- *   <li>The read sees a consistent map, because {@link MapSeqLock} validates the lookup.
+ *   <li>The read sees a consistent map, because {@link MapSeqLock} validates the lookup. A map page
+ *       that is not in memory may be read first ({@link MapPageReads}). All checks then start
+ *       again, and include that this copy is still current.
  *   <li>The data has been written to the file. After the lookup, the read checks that {@code
  *       LogTail.maybeUnwritten} is false for the data's offset. That method returns true from
  *       before any map points to the offset until the data has been written. This check matters for
@@ -60,6 +63,7 @@ public final class FastPathReads implements AutoCloseable {
     private final BooleanSupplier failed;
     private final DiskReads disk;
     private final DirectReads direct;
+    private final MapPageReads mapPages;
     private final CacheAdmission admission = new CacheAdmission();
     private final Fallback fallback;
     private final @Nullable CachedBytes cache;
@@ -81,6 +85,7 @@ public final class FastPathReads implements AutoCloseable {
         this.failed = failed;
         this.disk = disk;
         this.direct = new DirectReads(device);
+        this.mapPages = new MapPageReads(device, direct);
         this.fallback = fallback;
         this.cache = device.cached;
     }
@@ -96,6 +101,15 @@ public final class FastPathReads implements AutoCloseable {
             StoreRequest.Read request,
             Consumer<StoreAnswer> reply,
             @Nullable ReadLoop loop) {
+        return take(id, request, reply, loop, null);
+    }
+
+    private boolean take(
+            MirrorId id,
+            StoreRequest.Read request,
+            Consumer<StoreAnswer> reply,
+            @Nullable ReadLoop loop,
+            @Nullable FetchedPage fetched) {
         PendingChanges pending = device.pendingByMirror.known(id);
         if (cache == null
                 || pending == null
@@ -105,8 +119,21 @@ public final class FastPathReads implements AutoCloseable {
         Lookup lookup;
         pending.enter();
         try {
-            lookup = closed ? null : lookup(pending, request.range());
-            if (lookup != null && !lookup.read.runCached(cache)) {
+            MirrorState mirror = readableMirror(pending, request.range());
+            if (mirror == null) {
+                return false;
+            }
+            lookup = lookup(pending, mirror, request.range(), fetched);
+            if (lookup == null) {
+                return loop != null
+                        && fetched == null
+                        && mapPages.fetch(
+                                loop,
+                                mirror.map,
+                                request.range(),
+                                page -> resume(id, request, reply, loop, page));
+            }
+            if (!lookup.read.runCached(cache)) {
                 DiskRead miss = new DiskRead(id, request, lookup, reply);
                 if (loop == null || !miss.fetchDirectly(loop)) {
                     disk.add(miss);
@@ -116,7 +143,7 @@ public final class FastPathReads implements AutoCloseable {
         } finally {
             pending.leave();
         }
-        if (lookup == null || !lookup.isValid()) {
+        if (!lookup.isValid()) {
             return false;
         }
         admission.hit();
@@ -124,20 +151,39 @@ public final class FastPathReads implements AutoCloseable {
         return true;
     }
 
-    private @Nullable Lookup lookup(PendingChanges pending, BlockRange range) {
-        if (failed.getAsBoolean() || !pending.settled(range)) {
+    private void resume(
+            MirrorId id,
+            StoreRequest.Read request,
+            Consumer<StoreAnswer> reply,
+            ReadLoop loop,
+            Optional<FetchedPage> page) {
+        if (page.isEmpty() || !take(id, request, reply, loop, page.get())) {
+            fallback.read(id, request, reply);
+        }
+    }
+
+    private @Nullable MirrorState readableMirror(PendingChanges pending, BlockRange range) {
+        if (closed || failed.getAsBoolean() || !pending.settled(range)) {
             return null;
         }
         MirrorState mirror = pending.mirror();
-        if (mirror == null || !mirror.contains(range)) {
-            return null;
-        }
+        return mirror != null && mirror.contains(range) ? mirror : null;
+    }
+
+    private @Nullable Lookup lookup(
+            PendingChanges pending,
+            MirrorState mirror,
+            BlockRange range,
+            @Nullable FetchedPage fetched) {
         BlockRead read = new BlockRead(device.readable, range.count());
         long[] generations = new long[range.count()];
         long stamp = device.stamp.beginRead();
         for (int i = 0; i < range.count(); i++) {
             long block = range.first() + i;
             Optional<MapPage> page = mirror.map.peek(block);
+            if (page.isEmpty() && fetched != null) {
+                page = fetched.peek(mirror.map);
+            }
             if (page.isEmpty()) {
                 return null;
             }

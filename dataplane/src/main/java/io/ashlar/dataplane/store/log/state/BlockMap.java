@@ -205,6 +205,18 @@ public final class BlockMap {
         return index.isAbsent(number) ? Optional.of(empty) : Optional.empty();
     }
 
+    /** Like {@link #peek}, but returns the location of a page that is not in memory. */
+    @Nullable StoredPage peekUnloaded(int number) {
+        return number < pages.count() && pages.get(number) == null ? index.peek(number) : null;
+    }
+
+    /** Caches a copy of the stored content of a page that is not in memory. */
+    void install(MapPage fetched) {
+        MapPage page = cache.create(this, fetched.number());
+        page.words().copyFrom(fetched.words());
+        keep(page);
+    }
+
     /** Returns the page that contains a block, for reading. */
     public MapPage pageOf(long block) {
         return page((int) (block / Blocks.PER_PAGE));

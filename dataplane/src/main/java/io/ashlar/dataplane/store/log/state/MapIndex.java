@@ -133,13 +133,27 @@ public final class MapIndex {
      * MapSeqLock}.
      */
     boolean isAbsent(int page) {
-        @Nullable Part[] seen = parts;
-        Part part = page / PAGES < seen.length ? seen[page / PAGES] : null;
+        Part part = peekPart(page);
         if (part == null) {
             return true;
         }
         MemorySegment entries = part.entries;
         return entries != null && entry(entries, page) == null;
+    }
+
+    /**
+     * Like {@link #get}, but null if that needs I/O. Other threads must validate with {@link
+     * MapSeqLock}.
+     */
+    @Nullable StoredPage peek(int page) {
+        Part part = peekPart(page);
+        MemorySegment entries = part == null ? null : part.entries;
+        return entries == null ? null : entry(entries, page);
+    }
+
+    private @Nullable Part peekPart(int page) {
+        @Nullable Part[] seen = parts;
+        return page / PAGES < seen.length ? seen[page / PAGES] : null;
     }
 
     /**

@@ -5,6 +5,8 @@ import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 
 /**
  * Caches a device's block map pages in off-heap memory. When it holds more pages than its limit, it
@@ -17,6 +19,9 @@ public final class MapPageCache implements AutoCloseable {
     /** The maximum number of pages examined per eviction. */
     private static final int SCANS_PER_EVICTION = 4;
 
+    private static final int MAX_OFFERED = 64;
+
+    private final BlockingQueue<FetchedPage> offered = new ArrayBlockingQueue<>(MAX_OFFERED);
     private final ArrayDeque<MapPage> loaded = new ArrayDeque<>();
     private final int limit;
     private final PageSlab slab = new PageSlab(MapPage.MEMORY);
@@ -86,6 +91,18 @@ public final class MapPageCache implements AutoCloseable {
     /** Returns the number of such blocking reads so far. */
     public long fetches() {
         return fetches;
+    }
+
+    /** Keeps a page for {@link #installOffered}, unless too many wait. Thread-safe. */
+    public void offer(FetchedPage page) {
+        boolean _ = offered.offer(page);
+    }
+
+    /** Caches the pages that event loops have read. */
+    public void installOffered() {
+        for (int left = offered.size(); left > 0; left--) {
+            offered.remove().install();
+        }
     }
 
     /** Marks a page as dirty. */

@@ -49,13 +49,30 @@ public record StoredPage(
         if (whole.isEmpty() || changes.isEmpty()) {
             return false;
         }
+        fill(page, whole.get(), changes.get());
+        return true;
+    }
+
+    /** Like {@link #read}, for a full copy and a delta that were read already. */
+    boolean decode(byte[] whole, byte[] changes, MapPage page) {
+        if (!matches(whole, checksum) || (changed > 0 && !matches(changes, changesChecksum))) {
+            return false;
+        }
+        fill(page, whole, changes);
+        return true;
+    }
+
+    private static boolean matches(byte[] bytes, int checksum) {
+        return bytes.length > 0 && Checksum.of(bytes, 0, bytes.length) == checksum;
+    }
+
+    private void fill(MapPage page, byte[] whole, byte[] changes) {
         if (at != 0) {
-            page.fill(whole.get());
+            page.fill(whole);
         }
         if (changed > 0) {
-            page.apply(changes.get());
+            page.apply(changes);
         }
-        return true;
     }
 
     /** Returns the log ranges of the full copy and the delta. */
