@@ -5,8 +5,10 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.server.ServerConfig.OneDevice;
+import io.ashlar.dataplane.store.log.DeviceResize;
 import io.ashlar.metadata.model.DeviceClass;
 import java.io.IOException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -82,11 +84,13 @@ public final class DeviceOption {
             existing = existing.getParent();
         }
         try {
-            long free = Files.getFileStore(existing).getUsableSpace();
-            return new ByteSize(
+            FileStore fileSystem = Files.getFileStore(existing);
+            long free = fileSystem.getUsableSpace();
+            long share =
                     sharers == 1
                             ? DefaultCapacity.of(path, free)
-                            : DefaultCapacity.shared(free) / sharers);
+                            : DefaultCapacity.shared(free) / sharers;
+            return new ByteSize(Math.min(share, DeviceResize.limit(fileSystem.type())));
         } catch (IOException e) {
             throw new StorageException(
                     ErrorCode.IO,

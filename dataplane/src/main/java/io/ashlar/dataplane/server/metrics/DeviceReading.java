@@ -5,7 +5,7 @@ import io.ashlar.common.metrics.Meaning;
 
 /** The metrics of one device. Counters start at zero when the device is opened. */
 record DeviceReading(
-        @Meaning("Capacity of the device in bytes, set when it was formatted.") long capacityBytes,
+        @Meaning("Capacity of the device in bytes, as formatted or grown.") long capacityBytes,
         @Meaning("Bytes of live data that mirrors store on the device.") long liveBytes,
         @Meaning("Free space: bytes that clients can still write.") long freeBytes,
         @Meaning("Bytes written to the device's log.") long logWrittenBytes,

@@ -13,6 +13,7 @@ import io.ashlar.dataplane.store.log.format.Superblock;
 import io.ashlar.dataplane.store.log.format.TwinFile;
 import io.ashlar.dataplane.store.log.state.MapPage;
 import java.io.IOException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -24,10 +25,10 @@ import java.util.function.LongUnaryOperator;
  */
 @Internal
 public final class DeviceResize {
-    /**
-     * The number of segments of the largest device. It bounds the memory and the checkpoint root.
-     */
-    private static final long MAX_SEGMENTS = MapPage.MAX_BYTES / DeviceFormat.SEGMENT_BYTES;
+    /** Checkpoints and the cleaner visit every segment, which is costly if these are small. */
+    private static final long MAX_SMALL_SEGMENTS = 1 << 18;
+
+    private static final long MAX_EXT4_BYTES = (16L << 40) - DeviceFormat.SEGMENT_BYTES;
 
     private DeviceResize() {}
 
@@ -41,25 +42,39 @@ public final class DeviceResize {
      *     shrink or be too large, {@code NO_SPACE} if its file system is too small
      */
     public static ByteSize grow(Path directory, Optional<ByteSize> size, LongUnaryOperator share) {
-        if (DeviceFormat.identity(directory).isEmpty()) {
+        if (!Files.exists(directory.resolve(LogFile.NAME))) {
             throw new StorageException(
                     ErrorCode.NOT_FOUND,
                     directory + " is not an Ashlar device: is its disk mounted?");
         }
         try (DirectoryFiles files = DirectoryFiles.hold(directory)) {
-            long before = Recovery.superblock(files).capacity();
+            Superblock superblock = Recovery.superblock(files);
+            long before = superblock.capacity();
+            FileStore fileSystem = Files.getFileStore(directory);
             long available =
-                    Files.getFileStore(directory).getUsableSpace()
+                    fileSystem.getUsableSpace()
                             + files.open(LogFile.NAME).map(DeviceFile::reserved).orElse(0L);
+            long limit = Math.max(before, limit(fileSystem.type(), superblock.segmentBytes()));
             long wanted =
                     size.map(ByteSize::bytes)
-                            .orElseGet(() -> Math.max(before, share.applyAsLong(available)));
+                            .orElseGet(
+                                    () -> Math.clamp(share.applyAsLong(available), before, limit));
             if (wanted > Math.max(before, available)) {
                 throw new StorageException(
                         ErrorCode.NO_SPACE,
                         "device %s cannot grow to %s, because its file system has room for only %s: enlarge that first"
                                 .formatted(
                                         directory, new ByteSize(wanted), new ByteSize(available)));
+            }
+            if (wanted > limit) {
+                throw new StorageException(
+                        ErrorCode.INVALID,
+                        "device %s has segments of %s on %s, which limits it to %s: add another device"
+                                .formatted(
+                                        directory,
+                                        new ByteSize(superblock.segmentBytes()),
+                                        fileSystem.type(),
+                                        new ByteSize(limit)));
             }
             return new ByteSize(grow(files, wanted));
         } catch (IOException e) {
@@ -68,26 +83,31 @@ public final class DeviceResize {
         }
     }
 
+    /** Returns the largest capacity on a type of file system. The log is one file. */
+    public static long limit(String fileSystemType) {
+        return fileSystemType.equals("ext4")
+                ? MAX_EXT4_BYTES
+                : MapPage.MAX_BYTES - DeviceFormat.SEGMENT_BYTES;
+    }
+
+    static long limit(String fileSystemType, int segmentBytes) {
+        return segmentBytes < DeviceFormat.SEGMENT_BYTES
+                ? MAX_SMALL_SEGMENTS * segmentBytes
+                : limit(fileSystemType);
+    }
+
     static long grow(DeviceFiles files, long wanted) throws IOException {
         try (TwinFile twin =
                 TwinFile.open(files, Superblock.NAME, Superblock.MAGIC, Superblock.VERSION)) {
             Superblock before = Superblock.decode(twin.read());
-            long limit = MAX_SEGMENTS * before.segmentBytes();
+
             if (wanted < before.capacity()) {
                 throw new StorageException(
                         ErrorCode.INVALID,
                         "device %s has %s, and cannot shrink: drain it, and create a smaller one"
                                 .formatted(files.place(), new ByteSize(before.capacity())));
             }
-            if (wanted >= limit) {
-                throw new StorageException(
-                        ErrorCode.INVALID,
-                        "device %s has segments of %s, and must stay below %s: add another device"
-                                .formatted(
-                                        files.place(),
-                                        new ByteSize(before.segmentBytes()),
-                                        new ByteSize(limit)));
-            }
+
             long capacity = wanted - wanted % before.segmentBytes();
             twin.replace(
                     new Superblock(

@@ -17,6 +17,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DeviceResizeTest {
@@ -133,5 +134,11 @@ class DeviceResizeTest {
                                                 Optional.of(new ByteSize(size)),
                                                 all -> all))
                         .code());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ext4,64,16383", "xfs,64,131071", "ext4,32,8192", "xfs,2,512"})
+    void theFileSystemAndTheSegmentSizeLimitGrowth(String type, int segmentMib, long gibibytes) {
+        assertEquals(gibibytes, DeviceResize.limit(type, segmentMib << 20) >> 30);
     }
 }
