@@ -126,7 +126,7 @@ public final class GuardedLoop extends SingleThreadIoEventLoop {
         guard.start();
         try {
             super.run();
-            serveBorrower();
+            serveBorrowers();
         } finally {
             ended = true;
             LockSupport.unpark(guard);
@@ -135,7 +135,7 @@ public final class GuardedLoop extends SingleThreadIoEventLoop {
 
     @Override
     protected int runIo() {
-        serveBorrower();
+        serveBorrowers();
         return super.runIo();
     }
 
@@ -148,11 +148,20 @@ public final class GuardedLoop extends SingleThreadIoEventLoop {
         return super.hasTasks() || borrower != null || wantedBack;
     }
 
-    private void serveBorrower() {
-        Runnable call = borrower;
-        if (call == null) {
+    private void serveBorrowers() {
+        if (borrower == null) {
             return;
         }
+        for (Runnable call = borrower; call != null; call = borrower) {
+            serve(call);
+        }
+        runAllTasks(TASKS_NANOS);
+        if (isShuttingDown()) {
+            execute(() -> {}); // the task meant to wake the loop may just have been consumed
+        }
+    }
+
+    private void serve(Runnable call) {
         borrower = null;
         lentAt = System.nanoTime();
         long state = loanState.incrementAndGet();
@@ -167,10 +176,6 @@ public final class GuardedLoop extends SingleThreadIoEventLoop {
             handedBack.acquireUninterruptibly();
         }
         retryBorrowers();
-        runAllTasks(TASKS_NANOS);
-        if (isShuttingDown()) {
-            execute(() -> {}); // the task meant to wake the loop may just have been consumed
-        }
     }
 
     private void watch() {

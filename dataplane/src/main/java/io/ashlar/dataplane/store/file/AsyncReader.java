@@ -3,7 +3,6 @@ package io.ashlar.dataplane.store.file;
 import io.ashlar.common.api.Internal;
 import io.ashlar.dataplane.store.ReadLoop;
 import java.lang.foreign.MemorySegment;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,11 +14,15 @@ public interface AsyncReader {
     /** The maximum length of a range, in bytes. */
     int MAX_BYTES = 16 << 10;
 
+    /** Receives the bytes, which are valid only in that call, or null after a failure. */
+    interface Listener {
+        void accept(@Nullable MemorySegment bytes);
+    }
+
     /**
      * Starts a read, or returns false. The file must stay open until it has ended.
      *
-     * @param ended runs once, later, on the loop. It gets the bytes, which are valid only in that
-     *     call, or null
+     * @param ended runs once, later, on the loop
      */
-    boolean read(ReadLoop loop, long at, int length, Consumer<@Nullable MemorySegment> ended);
+    boolean read(ReadLoop loop, long at, int length, Listener ended);
 }

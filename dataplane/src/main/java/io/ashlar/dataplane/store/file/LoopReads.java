@@ -3,13 +3,11 @@ package io.ashlar.dataplane.store.file;
 import io.ashlar.common.error.Reason;
 import io.ashlar.dataplane.store.ReadLoop;
 import java.io.IOException;
-import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +21,7 @@ final class LoopReads {
     private static final Logger LOG = LoggerFactory.getLogger(LoopReads.class);
 
     /** The caller wants {@code length} bytes, {@code skip} bytes into the first sector. */
-    private record Read(int skip, int length, Consumer<@Nullable MemorySegment> ended) {}
+    private record Read(int skip, int length, AsyncReader.Listener ended) {}
 
     private final ReadLoop loop;
     private final @Nullable Read[] reads = new Read[SignallingQueue.SLOTS];

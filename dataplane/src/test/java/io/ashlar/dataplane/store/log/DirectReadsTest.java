@@ -29,9 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -54,7 +52,7 @@ final class DirectReadsTest {
     private FastPathReads reads;
 
     /** A direct read, with the bytes that the disk had when it began. */
-    private record Started(MemorySegment bytes, Consumer<@Nullable MemorySegment> ended) {}
+    private record Started(MemorySegment bytes, AsyncReader.Listener ended) {}
 
     private static final class UnusedLoop implements ReadLoop {
         @Override

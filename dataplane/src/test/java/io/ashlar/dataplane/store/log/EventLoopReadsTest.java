@@ -13,6 +13,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.loop.Transport;
 import io.ashlar.dataplane.shard.ShardReadLoop;
+import io.ashlar.dataplane.store.ReadLoop;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.AsyncReader;
@@ -93,7 +94,10 @@ final class EventLoopReadsTest {
                         on,
                         at,
                         length,
-                        ended.andThen(bytes -> directReads.addAndGet(bytes == null ? 0 : 1)));
+                        bytes -> {
+                            directReads.addAndGet(bytes == null ? 0 : 1);
+                            ended.accept(bytes);
+                        });
     }
 
     private static Payload content(int block, int version) {
@@ -163,11 +167,12 @@ final class EventLoopReadsTest {
 
     @Test
     void theDeviceClosesAfterTheLoopHasEndedWithReadsInFlight() {
-        read(
-                50,
+        Runnable shutDown =
                 () -> {
                     var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
-                });
+                };
+        // The shutdown waits for the loop's thread behind the submission.
+        read(50, () -> loop.execute(() -> ((ReadLoop) readLoop).lendSoon(shutDown, shutDown)));
         loop.terminationFuture().syncUninterruptibly();
         client().store().close();
         assertEquals(ErrorCode.IO, client().failed(M1, new StoreRequest.Read(range(0))).code());

@@ -21,7 +21,6 @@ final class DirectReads {
     private final Optional<AsyncReader> reader;
     private final DiskLatency latency;
     private final AtomicInteger inFlight = new AtomicInteger();
-    private volatile long lastEndNanos = System.nanoTime();
 
     DirectReads(Device device) {
         this.reader = device.log.asyncReader();
@@ -62,7 +61,7 @@ final class DirectReads {
         try {
             return reader.orElseThrow()
                     .read(loop, range.at(), range.length(), bytes -> fetch.ended(index, bytes));
-        } catch (RejectedExecutionException | OutOfMemoryError _) {
+        } catch (RejectedExecutionException | LinkageError | OutOfMemoryError _) {
             return false;
         }
     }
@@ -76,6 +75,7 @@ final class DirectReads {
         private final Runnable then;
         private final long startNanos = System.nanoTime();
         private int left;
+        private int succeeded;
 
         Fetch(int ranges, ObjIntConsumer<MemorySegment> sink, Runnable then) {
             this.left = ranges;
@@ -86,7 +86,7 @@ final class DirectReads {
         void ended(int index, @Nullable MemorySegment bytes) {
             try {
                 if (bytes != null) {
-                    measure();
+                    succeeded++;
                     sink.accept(bytes, index);
                 }
             } finally {
@@ -96,17 +96,11 @@ final class DirectReads {
             }
         }
 
-        /**
-         * Reads that overlap share their time, because a hard disk serves them one after another.
-         */
-        private void measure() {
-            long previous = lastEndNanos;
-            latency.batchEnded(1, previous - startNanos > 0 ? previous : startNanos);
-            lastEndNanos = System.nanoTime();
-        }
-
         private void finish() {
             try {
+                if (succeeded > 0) {
+                    latency.batchEnded(succeeded, startNanos);
+                }
                 then.run();
             } finally {
                 inFlight.decrementAndGet();

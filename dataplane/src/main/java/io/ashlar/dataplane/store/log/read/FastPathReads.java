@@ -140,6 +140,8 @@ public final class FastPathReads implements AutoCloseable {
                 }
                 return true;
             }
+        } catch (OutOfMemoryError _) {
+            return false; // nothing has taken the read yet
         } finally {
             pending.leave();
         }
