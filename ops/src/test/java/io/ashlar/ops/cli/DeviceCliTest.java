@@ -359,4 +359,19 @@ class DeviceCliTest {
         bytes[at + 99] ^= 4;
         Files.write(log, bytes);
     }
+
+    @Test
+    void growRaisesTheCapacityAndKeepsTheMirrors() throws IOException {
+        String path = device.toString();
+        JsonNode mirrors = json(0, "inspect", path).get("mirrors");
+
+        assertEquals(0, run("device", "grow", path, "--size", "1GiB"), () -> err);
+        assertEquals("device " + path + " has a capacity of 1GiB", out.strip());
+        refused(words("device", "grow", path, "--size", "64MiB"), "cannot shrink");
+        refused(words("device", "grow", scratch.toString()), "not an Ashlar device");
+
+        assertEquals(1L << 30, json(0, "grow", path, "--size", "1GiB").get("capacity").asLong());
+        assertEquals(mirrors, json(0, "inspect", path).get("mirrors"));
+        json(0, "verify", path);
+    }
 }
