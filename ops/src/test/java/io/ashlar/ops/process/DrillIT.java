@@ -22,7 +22,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -69,7 +68,7 @@ class DrillIT {
                                 "--device-bytes=" + (256 << 20),
                                 "--server-option=--master-key=" + master);
                 Program first = cluster.daemon("runner", "--name", "r1")) {
-            cluster.awaitMasterKeys(Set.of("2026"), LIMIT);
+            cluster.awaitMasterKeys(master, LIMIT);
             cluster.ashlar(
                     "volume",
                     "create",

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -81,7 +80,7 @@ class EncryptionIT {
         Path secret = image(SECRET);
         Path known = image(KNOWN);
         try (LocalCluster cluster = start()) {
-            cluster.awaitMasterKeys(Set.of("2026"), LIMIT);
+            cluster.awaitMasterKeys(keys, LIMIT);
             create(cluster, "secret", "8MiB", "--master-key", keys.toString());
             create(cluster, "busy", "64MiB", "--master-key", keys.toString());
             create(cluster, "known", "8MiB");
@@ -181,7 +180,7 @@ class EncryptionIT {
             "--store", scratch.resolve("store").toString(), "--key", backupKey.toString()
         };
         try (LocalCluster cluster = start()) {
-            cluster.awaitMasterKeys(Set.of("2026"), LIMIT);
+            cluster.awaitMasterKeys(keys, LIMIT);
             create(cluster, "secret", "8MiB", "--master-key", keys.toString());
             String uri = cluster.uri("server-1", "secret");
             Program.run(LIMIT, "nbdcopy", "--flush", secret.toString(), uri);
@@ -246,11 +245,11 @@ class EncryptionIT {
     }
 
     /** Sends SIGHUP to all servers, and waits until they have loaded these master keys. */
-    private static void hangUp(LocalCluster cluster, String... names) {
+    private void hangUp(LocalCluster cluster, String... names) {
         for (String server : SERVERS) {
             cluster.hangUp(server, "SIGHUP: now in use: " + names.length + " master key");
         }
-        cluster.awaitMasterKeys(Set.of(names), LIMIT);
+        cluster.awaitMasterKeys(keys, LIMIT);
     }
 
     private LocalCluster start() {

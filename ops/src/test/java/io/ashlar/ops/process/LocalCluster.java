@@ -5,13 +5,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.crypt.MasterId;
+import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.NewsRow;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.raft.RaftMetadataClient;
@@ -34,7 +34,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -325,22 +324,22 @@ final class LocalCluster implements AutoCloseable {
                 volume -> volume.mirrors().stream().allMatch(VolumeReport.Mirror::inSync));
     }
 
-    /** Waits until every server has reported exactly these master keys to the metadata group. */
-    void awaitMasterKeys(Set<String> names, Duration limit) {
+    /**
+     * Waits until every server has reported exactly the keys of this file. Names would not show a
+     * replaced key.
+     */
+    void awaitMasterKeys(Path file, Duration limit) {
+        Set<MasterId> ids = MasterKeys.open(file).ids();
         Await.until(
-                "all servers have master keys " + names,
+                "all servers have master keys " + ids,
                 limit,
                 () -> metadata.ask(new Query.ListServers(true)),
                 answer ->
                         answer instanceof Answer.Servers servers
                                 && servers.reports().size() == servers.servers().size()
                                 && servers.reports().values().stream()
-                                        .map(LocalCluster::masterKeys)
-                                        .allMatch(names::equals));
-    }
-
-    private static Set<String> masterKeys(ServerReport report) {
-        return report.masterKeys().stream().map(MasterId::name).collect(Collectors.toSet());
+                                        .allMatch(report ->
+                                                ids.equals(Set.copyOf(report.masterKeys()))));
     }
 
     /** Returns the newest cluster events. */
