@@ -77,7 +77,10 @@ final class RewriteCommands {
         Report report =
                 switch (row.source().kind()) {
                     case REVERT ->
-                            new SnapshotRevert(session, CopyProgress.of(session, err), warnings)
+                            new SnapshotRevert(
+                                            session,
+                                            CopyProgress.onTerminal(session, err),
+                                            warnings)
                                     .finish(rewrite, row, force);
                     case RESTORE ->
                             BackupRestore.finish(

@@ -404,7 +404,7 @@ final class SnapshotCommands {
                     "volume '" + name.volume() + "' was not reverted: the answer was not yes");
         }
         SnapshotRevert revert =
-                new SnapshotRevert(session, CopyProgress.of(session, err), warnings);
+                new SnapshotRevert(session, CopyProgress.onTerminal(session, err), warnings);
         RevertReport done = revert.run(name, RewriteRequest.once(), force);
         session.print(
                 deletePrevious ? SnapshotRevert.deletePrevious(session, done, warnings) : done);

@@ -1,5 +1,6 @@
 package io.ashlar.ops.cli.session;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.ops.action.Progress;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -38,6 +39,12 @@ public final class CopyProgress implements Progress {
                 session.format() == OutputFormat.TEXT ? err : new PrintWriter(Writer.nullWriter()),
                 Terminal.isErrorTerminal(),
                 System::nanoTime);
+    }
+
+    /** Like {@link #of}, for a command whose output in scripts must not gain a line. */
+    @Internal
+    public static Progress onTerminal(Session session, PrintWriter err) {
+        return of(session, Terminal.isErrorTerminal() ? err : new PrintWriter(Writer.nullWriter()));
     }
 
     @Override
