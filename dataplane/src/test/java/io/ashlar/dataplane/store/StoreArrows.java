@@ -20,8 +20,8 @@ public final class StoreArrows {
                     LOG + ".format",
                     LOG + ".state",
                     LOG + ".write",
-                    LOG + ".gc",
                     LOG + ".read",
+                    LOG + ".gc",
                     LOG);
 
     @ArchTest

@@ -32,11 +32,12 @@ final class PackedSpace {
                 new PackedSpace(
                         new byte
                                 [MAX_BYTES
-                                        * (2
+                                        * (3
                                                 + space.snapshots().size()
                                                 + 3 * space.spans().size())]);
         out.write(source);
         if (space.counted()) {
+            out.write(space.savedBytes());
             out.write(space.snapshots().size());
             space.snapshots().forEach(id -> out.write(id.value()));
             for (MirrorSpace.Span span : space.spans()) {
@@ -58,6 +59,7 @@ final class PackedSpace {
         if (in.at == packed.length) {
             return MirrorSpace.unknown(mirror);
         }
+        long savedBytes = in.read();
         List<SnapshotId> snapshots = new ArrayList<>();
         for (long left = in.read(); left > 0; left--) {
             snapshots.add(new SnapshotId(in.read()));
@@ -70,7 +72,7 @@ final class PackedSpace {
                             (int) in.read(),
                             Long.rotateLeft(in.read(), Blocks.SHIFT)));
         }
-        return new MirrorSpace(mirror, true, snapshots, spans);
+        return new MirrorSpace(mirror, true, snapshots, spans, savedBytes);
     }
 
     private void write(long number) {

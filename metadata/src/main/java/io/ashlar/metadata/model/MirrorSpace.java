@@ -12,10 +12,15 @@ import java.util.List;
  *
  * @param counted false while the device has yet to count the mirror's blocks; the lists are then
  *     empty
+ * @param savedBytes by how much less the device stores than the spans show, because of compression
  */
 @Internal
 public record MirrorSpace(
-        MirrorId mirror, boolean counted, List<SnapshotId> snapshots, List<Span> spans) {
+        MirrorId mirror,
+        boolean counted,
+        List<SnapshotId> snapshots,
+        List<Span> spans,
+        long savedBytes) {
 
     /**
      * The bytes that belong to exactly the numbers from {@code first} to {@code last}, inclusive.
@@ -36,6 +41,22 @@ public record MirrorSpace(
                         "invalid span of mirror " + mirror + ": " + span);
             }
         }
+    }
+
+    /** Creates the space of a mirror without compressed blocks. */
+    public MirrorSpace(
+            MirrorId mirror, boolean counted, List<SnapshotId> snapshots, List<Span> spans) {
+        this(mirror, counted, snapshots, spans, 0);
+    }
+
+    /**
+     * Returns the space with this saving. Versions that wait to be freed can save more than the
+     * spans have.
+     */
+    public MirrorSpace saving(long saved) {
+        return saved == savedBytes
+                ? this
+                : new MirrorSpace(mirror, counted, snapshots, spans, Math.clamp(saved, 0, bytes()));
     }
 
     /** Returns the space of a mirror that has neither data nor snapshots, or does not exist. */

@@ -18,6 +18,7 @@ import io.ashlar.dataplane.store.log.format.MirrorRow;
 import io.ashlar.dataplane.store.log.format.RecordType;
 import io.ashlar.dataplane.store.log.format.Superblock;
 import io.ashlar.dataplane.store.log.format.SyncedMark;
+import io.ashlar.dataplane.store.log.gc.Compressor;
 import io.ashlar.dataplane.store.log.gc.Housekeeping;
 import io.ashlar.dataplane.store.log.gc.LogShrinker;
 import io.ashlar.dataplane.store.log.read.ChangedBlocksScan;
@@ -89,6 +90,7 @@ final class DeviceCore {
     private final Appender appender;
     private final Housekeeping housekeeping;
     private final LogShrinker shrinker;
+    private final Compressor compressor;
     private final Reads reads;
     private final TailReads tailReads;
     private final MapMissQueue mapMisses;
@@ -138,6 +140,7 @@ final class DeviceCore {
         this.shrinker =
                 new LogShrinker(
                         device, tail, space, reservation, durability, housekeeping.compaction());
+        this.compressor = new Compressor(device, tail, space, appender, durability, ioTasks);
         this.reads = new Reads(device, tail, ioTasks);
         this.tailReads = new TailReads(device);
         this.mapMisses = new MapMissQueue(device, ioTasks, this::process);
@@ -150,6 +153,10 @@ final class DeviceCore {
     /** Creates the read path that bypasses this class. */
     FastPathReads fastPathReads(DiskReads disk, FastPathReads.Fallback fallback) {
         return new FastPathReads(device, tail, () -> failure.isPresent(), disk, fallback);
+    }
+
+    Compressor compressor() {
+        return compressor;
     }
 
     Superblock superblock() {
@@ -252,12 +259,15 @@ final class DeviceCore {
         tail.bypass().expectReads(mirror, expected);
     }
 
-    /** Called once a second. Detects lost direct writes, and advances log shrinking. */
+    /**
+     * Called once a second. Detects lost direct writes, and advances log shrinking and compression.
+     */
     void tick() {
         try {
             if (failure.isEmpty()) {
                 tail.awaitQueued();
                 shrinker.tick();
+                compressor.tick();
             }
         } catch (IOException e) {
             fail(e);
@@ -547,7 +557,9 @@ final class DeviceCore {
         // The space of dropped mirrors and deleted snapshots counts as used until it is reclaimed,
         // so wait for that before reporting a full device.
         boolean reclaiming = housekeeping.reclaiming() && type == RecordType.WRITE;
-        boolean mustWait = admitted ? device.cache.full() : reclaiming;
+        boolean mustWait =
+                (admitted ? device.cache.full() : reclaiming)
+                        || (pendingRecord.payload().length > 0 && compressor.throttles(mirror));
         if (bytes > tail.maxRecordBytes()) {
             refuse(
                     reply,
@@ -559,7 +571,7 @@ final class DeviceCore {
             refuseAsFull(mirror, type, reply);
         } else if (space.fits(type, bytes)) {
             if (pendingRecord.needsSnapshotFormat() && device.version < DeviceTable.SNAPSHOTS) {
-                durability.expectSnapshots();
+                durability.raiseVersion(DeviceTable.SNAPSHOTS);
                 parked.add(new QueuedRequest(mirror.row.id(), request, reply));
                 return;
             }
@@ -570,8 +582,10 @@ final class DeviceCore {
             housekeeping.appended(bytes);
             tail.bypass().recordAppend(mirror.row.id(), pendingRecord.payload().length);
             shrinker.written(pendingRecord.payload().length);
+            compressor.appended(mirror, type, pendingRecord.payload().length);
             appended.add(reply);
-        } else if ((reclaiming || space.couldFit(type, bytes)) && housekeeping.mayGain()) {
+        } else if ((reclaiming || space.couldFit(type, bytes))
+                && (housekeeping.mayGain() || compressor.awaitsRead())) {
             parked.add(new QueuedRequest(mirror.row.id(), request, reply));
         } else {
             space.markStuck();
@@ -655,8 +669,13 @@ final class DeviceCore {
             work.step();
             long written = tail.takeWritten();
             // Requests that wait for map memory need a checkpoint, not garbage collection.
-            boolean forSpace = !device.cache.full() && !durability.expectsSnapshots();
-            housekeeping.step(written, !parked.isEmpty() && forSpace, mayClean);
+            boolean forSpace = !device.cache.full() && !durability.raisesVersion();
+            boolean waiting =
+                    compressor.awaitsSpace() || (!parked.isEmpty() && !compressor.throttles());
+            housekeeping.step(written, waiting && forSpace, mayClean);
+            if (mayClean) {
+                compress();
+            }
             unpark();
             answerAppended();
             written += tail.takeWritten();
@@ -666,6 +685,13 @@ final class DeviceCore {
             durability.start(written);
         } catch (IOException | UncheckedIOException e) {
             fail(e);
+        }
+    }
+
+    private void compress() throws IOException {
+        long bytes = compressor.step(housekeeping::mayGain);
+        if (bytes > 0) {
+            housekeeping.appended(bytes);
         }
     }
 
@@ -679,7 +705,10 @@ final class DeviceCore {
     /** Returns whether {@link #runBackgroundStep} has work even without a new request. */
     boolean busy() {
         return failure.isEmpty()
-                && (housekeeping.busy() || work.busy() || (!parked.isEmpty() && !awaitsIoTask()));
+                && (housekeeping.busy()
+                        || (compressor.busy() && !(compressor.awaitsSpace() && awaitsIoTask()))
+                        || work.busy()
+                        || (!parked.isEmpty() && !awaitsIoTask()));
     }
 
     /** Returns whether there is no background work, waiting request or need for cleaning. */
@@ -689,9 +718,11 @@ final class DeviceCore {
 
     /** Returns whether parked requests wait for a running sync, checkpoint or read. */
     private boolean awaitsIoTask() {
-        return durability.expectsSnapshots()
+        return durability.raisesVersion()
                 ? durability.running()
-                : checkpoint.running() || housekeeping.awaitsRead();
+                : checkpoint.running()
+                        || housekeeping.awaitsRead()
+                        || (compressor.throttles() && compressor.awaitsRead());
     }
 
     /** Returns whether requests are waiting for space, map memory or a table update. */

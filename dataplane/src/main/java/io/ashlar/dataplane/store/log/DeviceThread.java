@@ -332,6 +332,7 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
 
     private void beginClosing() {
         fastPath.awaitLast();
+        core.compressor().stop();
         closing = true;
     }
 

@@ -7,6 +7,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.store.DeviceStore;
 import io.ashlar.dataplane.store.Lender;
@@ -29,6 +30,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
 
 /**
  * The log-structured {@link DeviceStore}, in a directory that {@link DeviceFormat} has formatted.
@@ -105,6 +107,24 @@ public final class LogStore implements DeviceStore {
     /** Replaces the reservations of rewrites on this device, in the background. Thread-safe. */
     public void reserve(List<MirrorReservation> reservations) {
         thread.reserve(reservations);
+    }
+
+    /**
+     * Sets the test for the volumes to compress. It runs on the device thread, and must not block.
+     * Thread-safe.
+     */
+    @Internal
+    public void compress(Predicate<VolumeId> volumes) {
+        thread.core().compressor().select(volumes);
+    }
+
+    /**
+     * Returns whether the used space is about to shrink, because much data is being compressed.
+     * Thread-safe.
+     */
+    @Internal
+    public boolean compressing() {
+        return thread.core().failure().isEmpty() && thread.core().compressor().catchingUp();
     }
 
     /** Returns the mirrors whose resync waits for space. Thread-safe. */

@@ -7,16 +7,13 @@ import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
-import io.ashlar.dataplane.store.file.CachedBytes;
+import io.ashlar.dataplane.store.log.read.MapPrefetch;
 import io.ashlar.dataplane.store.log.state.BlockMap;
 import io.ashlar.dataplane.store.log.state.Device;
 import io.ashlar.dataplane.store.log.state.LogRange;
 import io.ashlar.dataplane.store.log.state.MirrorState;
-import io.ashlar.dataplane.store.log.task.IoTask;
 import io.ashlar.dataplane.store.log.task.IoTaskRunner;
-import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -161,12 +158,7 @@ final class MapMissQueue {
     }
 
     private void prefetch(List<LogRange> ranges, Runnable then) {
-        CachedBytes cache = device.cached;
-        if (cache == null || ranges.isEmpty()) {
-            then.run();
-        } else {
-            ioTasks.shortRead(new Prefetch(cache, ranges, then));
-        }
+        MapPrefetch.start(device, ioTasks, ranges, then);
     }
 
     private void release(Waiting waiting) {
@@ -209,49 +201,6 @@ final class MapMissQueue {
         for (Waiting waiting : all) {
             waiting.request.reply().accept(failure);
             waiting.afterwards.forEach(Runnable::run);
-        }
-    }
-
-    private final class Prefetch implements IoTask {
-
-        private final CachedBytes cache;
-        private final List<LogRange> missing;
-        private final Runnable then;
-
-        Prefetch(CachedBytes cache, List<LogRange> ranges, Runnable then) {
-            this.cache = cache;
-            this.missing = new ArrayList<>(ranges.stream().distinct().toList());
-            this.then = then;
-        }
-
-        @Override
-        public boolean begin() {
-            missing.removeIf(range -> range.prefetch(cache));
-            return missing.isEmpty();
-        }
-
-        @Override
-        public void run() throws IOException {
-            // A range that has arrived must not count as a fast read in the disk's latency.
-            while (!begin()) {
-                LogRange range = missing.removeFirst();
-                device.readable.read(ByteBuffer.allocate(range.length()), range.at());
-            }
-        }
-
-        @Override
-        public void done() {
-            then.run();
-        }
-
-        @Override
-        public void failed(StoreAnswer.Failed answer) {
-            then.run();
-        }
-
-        @Override
-        public boolean isReadOnly() {
-            return true;
         }
     }
 }

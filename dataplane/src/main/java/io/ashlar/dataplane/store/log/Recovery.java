@@ -7,6 +7,7 @@ import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.store.file.DeviceFile;
 import io.ashlar.dataplane.store.file.DeviceFiles;
+import io.ashlar.dataplane.store.log.format.BlockCodec;
 import io.ashlar.dataplane.store.log.format.DeviceTable;
 import io.ashlar.dataplane.store.log.format.LogFile;
 import io.ashlar.dataplane.store.log.format.LogPosition;
@@ -196,8 +197,8 @@ final class Recovery {
                 files,
                 existing(files, LogFile.NAME),
                 existing(files, SyncedMark.NAME),
-                TwinFile.open(files, DeviceTable.NAME, DeviceTable.MAGIC, DeviceTable.SNAPSHOTS),
-                TwinFile.open(files, MapRoot.NAME, MapRoot.MAGIC, MapRoot.SNAPSHOTS),
+                TwinFile.open(files, DeviceTable.NAME, DeviceTable.MAGIC, DeviceTable.COMPRESSION),
+                TwinFile.open(files, MapRoot.NAME, MapRoot.MAGIC, MapRoot.COMPRESSION),
                 cacheIdentity,
                 options.mapPages());
     }
@@ -231,6 +232,9 @@ final class Recovery {
     private Found replay() throws IOException {
         DeviceTable table = DeviceTable.decode(device.table.read());
         device.version = Math.max(device.version, device.table.version());
+        if (device.version >= DeviceTable.COMPRESSION) {
+            BlockCodec.load();
+        }
         SyncedMark mark = SyncedMark.read(device.mark);
         refuseShortLog(mark);
         for (MirrorRow row : table.rows()) {

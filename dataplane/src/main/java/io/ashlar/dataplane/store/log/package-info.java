@@ -8,7 +8,7 @@
  * happens.
  *
  * <p>The subpackages are internal. Each may depend only on those that precede it in this list:
- * {@code task}, {@code format}, {@code state}, {@code write}, {@code gc}, {@code read}.
+ * {@code task}, {@code format}, {@code state}, {@code write}, {@code read}, {@code gc}.
  */
 @NullMarked
 package io.ashlar.dataplane.store.log;

@@ -16,6 +16,7 @@ import java.lang.ref.Cleaner;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** A single-threaded device for tests. The test decides when a sync completes. */
@@ -55,6 +56,21 @@ final class BenchDevice implements IoTaskRunner {
     /** Returns the in-memory state. */
     Device device() {
         return device;
+    }
+
+    /** From now on, all volumes ask for compression. */
+    BenchDevice compressing() {
+        core.compressor().select(_ -> true);
+        return this;
+    }
+
+    /** Lets a second pass, without waiting for the work that this starts. */
+    void tick() {
+        core.tick();
+    }
+
+    Map<MirrorId, Long> mirrorSizes() {
+        return core.mirrorSizes();
     }
 
     void expectNoReads(MirrorId mirror) {

@@ -7,8 +7,13 @@ import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
+import io.ashlar.dataplane.store.log.format.DeviceTable;
+import io.ashlar.dataplane.store.log.state.BlockMap;
+import io.ashlar.dataplane.store.log.state.Device;
+import io.ashlar.dataplane.store.log.state.MapPage;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +52,10 @@ final class CrashCheck {
             if (wrong.isPresent()) {
                 return wrong.map(w -> "mirror " + e.getKey() + " after " + done + ": " + w);
             }
+        }
+        Optional<String> miscounted = compression(device.device());
+        if (miscounted.isPresent()) {
+            return miscounted;
         }
         return (salt & 3) == 0 ? keepsWorking(device, left, salt) : Optional.empty();
     }
@@ -150,5 +159,31 @@ final class CrashCheck {
             }
         }
         return Optional.empty();
+    }
+
+    /**
+     * Compares the segments' savings with the maps, and checks that older releases refuse
+     * compressed blocks.
+     */
+    static Optional<String> compression(Device device) {
+        if (device.version < DeviceTable.COMPRESSION) {
+            return device.segments.savedBytes() == 0
+                    ? Optional.empty()
+                    : Optional.of("compressed blocks in an older format");
+        }
+        List<BlockMap> maps = new ArrayList<>(device.dropped);
+        device.mirrors.values().forEach(mirror -> maps.addAll(mirror.versions.maps()));
+        long[] saved = new long[device.segments.planned()];
+        for (BlockMap map : maps) {
+            for (int number = 0; number < map.pages(); number++) {
+                MapPage page = map.page(number);
+                for (int i = 0; i < Blocks.PER_PAGE; i++) {
+                    saved[device.segments.of(page.at(i))] += page.savedBytes(i);
+                }
+            }
+        }
+        return Arrays.equals(saved, device.segments.savings())
+                ? Optional.empty()
+                : Optional.of("the savings differ from the maps");
     }
 }

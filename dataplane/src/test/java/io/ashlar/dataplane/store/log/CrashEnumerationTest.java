@@ -26,6 +26,25 @@ class CrashEnumerationTest {
     private static final int STEPS = 220;
 
     private int states;
+    private boolean compressing;
+
+    @Test
+    void compressionLosesNothingAtAnyCrashPoint() throws IOException {
+        compressing = true;
+        assertEquals(Optional.empty(), enumerate(3, FaultyFiles.Fault.NONE, "boot-2", 512));
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            names = {
+                "THE_TABLE_IS_NEVER_SYNCED",
+                "THE_ROOT_COMES_BEFORE_THE_PAGES_IT_NAMES",
+                "THE_MARK_IS_WRITTEN_BEFORE_THE_SYNC"
+            })
+    void catchesAPlantedBugWhileCompressing(Bug bug) throws IOException {
+        compressing = true;
+        catchesAPlantedBug(bug);
+    }
 
     @Test
     void recoveryYieldsAPrefixThatIncludesAllFlushedWrites() throws IOException {
@@ -43,7 +62,11 @@ class CrashEnumerationTest {
             throws IOException {
         CrashWorkload workload =
                 new CrashWorkload(seed, fault, CrashCheck.environment("boot-1", seed), unit);
+        if (compressing) {
+            workload.compress();
+        }
         workload.run(STEPS);
+        assertEquals(compressing, workload.savedBytes > 0);
         CrashCheck check = new CrashCheck(workload, bootAfterPowerLoss);
         ForgetfulDisk.Cursor cursor = workload.disk.new Cursor();
         Random random = new Random(seed);

@@ -45,6 +45,10 @@ final class CrashWorkload {
     private final List<Pending> pending = new ArrayList<>();
     private BenchDevice device;
     private long snapshots;
+    private boolean compressing;
+
+    /** The most that compression has saved at any time. */
+    long savedBytes;
 
     /** An outstanding reply, and the action that records its guarantee. */
     private record Pending(List<StoreAnswer> answer, Runnable then) {}
@@ -65,10 +69,19 @@ final class CrashWorkload {
         create(Samples.M2);
     }
 
+    /** Makes the workload write data that the device compresses. */
+    void compress() {
+        compressing = true;
+    }
+
     /** Runs the workload, and records replies as they arrive. */
     void run(int steps) throws IOException {
         for (int i = 0; i < steps; i++) {
             step(random.nextBoolean() ? Samples.M1 : Samples.M2);
+            if (compressing) {
+                device.compressing().tick();
+                savedBytes = Math.max(savedBytes, device.device().segments.savedBytes());
+            }
             if (random.nextInt(3) == 0) {
                 device.flush();
             }
@@ -164,7 +177,9 @@ final class CrashWorkload {
                         model,
                         new Change.Data(
                                 Samples.range(first, count),
-                                Samples.payload(random.nextLong(), count))));
+                                compressing
+                                        ? Samples.compressible(random.nextLong(), count)
+                                        : Samples.payload(random.nextLong(), count))));
     }
 
     /** Takes a new snapshot, or retries one that may exist. */

@@ -34,6 +34,9 @@ record GoldenDevice(String name) {
     /** A device with snapshots, and with both kinds of record. */
     static final GoldenDevice SNAPSHOTS = new GoldenDevice("device-v3");
 
+    /** A device with compressed blocks, in a checkpoint and after it. */
+    static final GoldenDevice COMPRESSED = new GoldenDevice("device-v4");
+
     /** The stored files. The second copy of a twin file is identical to the first. */
     static final List<String> FILES = List.of("device-a", "table-a", "map-a", "log", "synced");
 

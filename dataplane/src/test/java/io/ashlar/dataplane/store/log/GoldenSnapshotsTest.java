@@ -60,7 +60,7 @@ class GoldenSnapshotsTest {
         DeviceFormat.format(
                 disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, 8L * SEGMENT, SEGMENT, 512));
         GoldenParts parts = new GoldenParts(disk);
-        parts.durability.expectSnapshots();
+        parts.durability.raiseVersion(DeviceTable.SNAPSHOTS);
         parts.sync();
         parts.append(data(1, 1, 3, 2));
         parts.append(snapshot(FIRST));

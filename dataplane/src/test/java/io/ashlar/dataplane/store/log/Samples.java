@@ -14,6 +14,7 @@ import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.log.format.PageCacheIdentity;
+import java.util.Arrays;
 import java.util.Random;
 import java.util.UUID;
 
@@ -47,6 +48,20 @@ public final class Samples {
     static Payload payload(long seed, int blocks) {
         byte[] bytes = new byte[blocks << Blocks.SHIFT];
         new Random(seed).nextBytes(bytes);
+        return Payload.of(bytes);
+    }
+
+    /**
+     * Returns blocks that compress to very different lengths, about half on average. Some do not
+     * compress.
+     */
+    static Payload compressible(long seed, int blocks) {
+        byte[] bytes = payload(seed, blocks).bytes();
+        Random random = new Random(seed);
+        for (int at = 0; at < bytes.length; at += Blocks.SIZE) {
+            Arrays.fill(
+                    bytes, at + random.nextInt(Blocks.SIZE - 100), at + Blocks.SIZE, (byte) 'x');
+        }
         return Payload.of(bytes);
     }
 

@@ -51,6 +51,12 @@ public record DeviceTable(
      */
     public static final int SNAPSHOTS = 3;
 
+    /**
+     * The format version that is written before the first compressed block. The table's layout is
+     * unchanged.
+     */
+    public static final int COMPRESSION = 4;
+
     public static final DeviceTable EMPTY =
             new DeviceTable(PageCacheIdentity.UNKNOWN, true, false, 1, List.of());
 

@@ -68,16 +68,8 @@ public record LogRecord(
         return ByteBuffer.wrap(body).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** Returns the CRC32C of each payload block, in order. Map records have none. */
+    /** Decodes a body that consists only of checksums. */
     public int[] payloadChecksums() {
-        return switch (type) {
-            case WRITE, REPAIR, TAIL -> plainChecksums();
-            case COPY, RELOCATE -> BlockEntry.payloadChecksums(fields(), blocks);
-            case ZERO, RESYNC, MAP_PAGE, MAP_CHANGES, MAP_INDEX, CUT, KEEP -> new int[0];
-        };
-    }
-
-    private int[] plainChecksums() {
         int[] checksums = new int[body.length / Integer.BYTES];
         fields().asIntBuffer().get(checksums);
         return checksums;

@@ -26,6 +26,9 @@ public record MapRoot(LogPosition position, List<SegmentUse> segments, List<Mirr
     /** The version that adds a {@link SnapshotsImage} to each mirror. */
     public static final int SNAPSHOTS = DeviceTable.SNAPSHOTS;
 
+    /** The version that adds the bytes that compression saves to each segment. */
+    public static final int COMPRESSION = DeviceTable.COMPRESSION;
+
     /** The version that listed the map pages directly, and had no map bytes per segment. */
     private static final int WITHOUT_INDEX = 1;
 
@@ -37,8 +40,10 @@ public record MapRoot(LogPosition position, List<SegmentUse> segments, List<Mirr
      * @param live the number of blocks in the segment that block maps point to, as of the
      *     checkpoint's position
      * @param maps the number of bytes in the segment that hold map pages and index parts
+     * @param saved by how many bytes the live blocks count less, because they are compressed
      */
-    public record SegmentUse(int index, long generation, long salt, int live, int maps) {}
+    public record SegmentUse(
+            int index, long generation, long salt, int live, int maps, long saved) {}
 
     /**
      * The location in the log of one part of a block map's index. Each part locates up to 128 map
@@ -169,6 +174,9 @@ public record MapRoot(LogPosition position, List<SegmentUse> segments, List<Mirr
         to.u32(segments.size());
         for (SegmentUse s : segments) {
             to.u32(s.index).u64(s.generation).u64(s.salt).u32(s.live).u32(s.maps);
+            if (version >= COMPRESSION) {
+                to.u64(s.saved);
+            }
         }
         to.u32(mirrors.size());
         for (MirrorImage mirror : mirrors) {
@@ -182,7 +190,10 @@ public record MapRoot(LogPosition position, List<SegmentUse> segments, List<Mirr
 
     /** Computes the exact size, so that encoding a large root needs no copies. */
     private int encodedBytes(int version) {
-        long bytes = 3 * Long.BYTES + 2 * Integer.BYTES + segments.size() * 28L;
+        long bytes =
+                3 * Long.BYTES
+                        + 2 * Integer.BYTES
+                        + segments.size() * (version >= COMPRESSION ? 36L : 28L);
         for (MirrorImage m : mirrors) {
             bytes += 6 * Long.BYTES + 3 * Integer.BYTES + m.stale.length;
             bytes += (long) m.tail.length * Long.BYTES;
@@ -209,7 +220,7 @@ public record MapRoot(LogPosition position, List<SegmentUse> segments, List<Mirr
         }
     }
 
-    /** Decodes a root of any version up to {@link #SNAPSHOTS}. */
+    /** Decodes a root of any version up to {@link #COMPRESSION}. */
     public static MapRoot decode(TwinFile file) throws IOException {
         ByteBuffer body = file.read();
         return decode(body, file.version());
@@ -225,7 +236,8 @@ public record MapRoot(LogPosition position, List<SegmentUse> segments, List<Mirr
                             from.getLong(),
                             from.getLong(),
                             from.getInt(),
-                            version == WITHOUT_INDEX ? 0 : from.getInt()));
+                            version == WITHOUT_INDEX ? 0 : from.getInt(),
+                            version < COMPRESSION ? 0 : from.getLong()));
         }
         List<MirrorImage> mirrors = new ArrayList<>();
         for (int n = from.getInt(); n > 0; n--) {

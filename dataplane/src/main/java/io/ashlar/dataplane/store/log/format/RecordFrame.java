@@ -18,7 +18,7 @@ import java.util.zip.CRC32C;
  * @param synced the highest record number that was durable when this record was appended
  * @param bodyBytes the length of the body
  * @param payloadBytes the length of the payload in bytes; it is a multiple of the block size,
- *     except in records that store parts of a block map
+ *     except in records that store compressed blocks or parts of a block map
  * @param recordBytes the total length, including padding
  * @param checksum the CRC32C of the header and the body, computed with this field set to zero
  */

@@ -17,7 +17,8 @@ public enum RecordType {
     /** A good copy of a damaged block. The body has its CRC32C. */
     REPAIR(5),
     /**
-     * Blocks of one page, moved by the cleaner. The body has one {@link BlockEntry} per version.
+     * Blocks of one page, moved by the cleaner or compressed. The body has one {@link BlockEntry}
+     * per version.
      */
     RELOCATE(6),
     /** A full map page, written by a checkpoint. The body has its CRC32C. */

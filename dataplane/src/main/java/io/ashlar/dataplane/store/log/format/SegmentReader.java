@@ -55,19 +55,21 @@ public final class SegmentReader {
             int checksum = Checksum.of(payload, 0, payload.length);
             return n == payload.length && checksum == frame.record().fields().getInt();
         }
-        int[] checksums = frame.record().payloadChecksums();
-        if (checksums.length != frame.payloadBytes() >>> Blocks.SHIFT) {
-            return false;
-        }
-        byte[] block = new byte[Blocks.SIZE];
+        byte[] stored = new byte[Blocks.SIZE];
         long from = at + RecordFrame.payloadOffset(frame.bodyBytes());
-        for (int i = 0; i < checksums.length; i++) {
-            int n = copy(from + ((long) i << Blocks.SHIFT), block);
-            if (n < Blocks.SIZE || Checksum.ofBlock(block, 0) != checksums[i]) {
+        int total = 0;
+        for (PayloadBlock block : PayloadBlock.of(frame.record())) {
+            ByteBuffer found = bytes(from + block.offset(), block.length());
+            if (found.remaining() < block.length()) {
                 return false;
             }
+            found.get(stored, 0, block.length());
+            if (!BlockCodec.isIntact(stored, 0, block.length(), block.checksum())) {
+                return false;
+            }
+            total += block.length();
         }
-        return true;
+        return total == frame.payloadBytes();
     }
 
     private int copy(long at, byte[] target) throws IOException {

@@ -3,7 +3,7 @@ package io.ashlar.dataplane.store.log.gc;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.dataplane.store.file.ByteSource;
 import io.ashlar.dataplane.store.log.format.Owner;
-import io.ashlar.dataplane.store.log.format.PayloadBlocks;
+import io.ashlar.dataplane.store.log.format.PayloadBlock;
 import io.ashlar.dataplane.store.log.format.RecordFrame;
 import io.ashlar.dataplane.store.log.format.SegmentReader;
 import java.io.IOException;
@@ -32,8 +32,8 @@ final class Chunk {
     /** The log offset of a chunk's first record, and the end and the salt of its segment. */
     record Start(long at, long segmentEnd, long salt) {}
 
-    /** A record at a log offset, with the number of blocks in its payload. */
-    record Entry(RecordFrame frame, long at, int blocks) {
+    /** A record at a log offset, with the length of the blocks in its payload. */
+    record Entry(RecordFrame frame, long at, int blockBytes) {
 
         long payloadAt() {
             return at + RecordFrame.payloadOffset(frame.bodyBytes());
@@ -41,10 +41,14 @@ final class Chunk {
     }
 
     /** A version of a mirror's block, live or dead, at a log offset. */
-    record Block(Owner owner, long number, long at) {
+    record Block(Owner owner, long number, long at, int length) {
 
         int page() {
             return (int) (number / Blocks.PER_PAGE);
+        }
+
+        boolean sharesPageWith(Block other) {
+            return page() == other.page() && owner.equals(other.owner);
         }
     }
 
@@ -84,13 +88,18 @@ final class Chunk {
     }
 
     private void add(RecordFrame frame, long at) {
-        long[] numbers = PayloadBlocks.of(frame.record());
-        Entry entry = new Entry(frame, at, numbers.length);
-        records.add(entry);
-        for (int i = 0; i < numbers.length; i++) {
-            long blockAt = entry.payloadAt() + ((long) i << Blocks.SHIFT);
-            blocks.add(new Block(frame.record().owner(), numbers[i], blockAt));
+        long payloadAt = at + RecordFrame.payloadOffset(frame.bodyBytes());
+        int blockBytes = 0;
+        for (PayloadBlock block : PayloadBlock.of(frame.record())) {
+            blocks.add(
+                    new Block(
+                            frame.record().owner(),
+                            block.number(),
+                            payloadAt + block.offset(),
+                            block.length()));
+            blockBytes += block.length();
         }
+        records.add(new Entry(frame, at, blockBytes));
     }
 
     /** Returns the start of the following chunk, or empty at the end of the segment. */
@@ -100,6 +109,11 @@ final class Chunk {
 
     byte[] buffer() {
         return buffer;
+    }
+
+    /** Returns all blocks, in volume order. */
+    List<Block> blocks() {
+        return blocks;
     }
 
     boolean hasRecords() {
@@ -118,9 +132,7 @@ final class Chunk {
     List<Block> takePage() {
         int from = takenBlocks;
         Block first = blocks.get(from);
-        while (hasBlocks()
-                && blocks.get(takenBlocks).page() == first.page()
-                && blocks.get(takenBlocks).owner().equals(first.owner())) {
+        while (hasBlocks() && blocks.get(takenBlocks).sharesPageWith(first)) {
             takenBlocks++;
         }
         return blocks.subList(from, takenBlocks);
@@ -132,10 +144,10 @@ final class Chunk {
      */
     boolean copy(Block block, byte[] target) {
         long offset = block.at() - start.at();
-        if (offset + Blocks.SIZE > validBytes) {
+        if (offset + block.length() > validBytes) {
             return false;
         }
-        System.arraycopy(buffer, (int) offset, target, 0, Blocks.SIZE);
+        System.arraycopy(buffer, (int) offset, target, 0, block.length());
         return true;
     }
 }

@@ -2,6 +2,7 @@ package io.ashlar.dataplane.store.log.gc;
 
 import io.ashlar.common.block.Blocks;
 import io.ashlar.dataplane.store.log.format.SegmentReader;
+import io.ashlar.dataplane.store.log.read.MapPrefetch;
 import io.ashlar.dataplane.store.log.state.Device;
 import io.ashlar.dataplane.store.log.task.IoTaskRunner;
 import io.ashlar.dataplane.store.log.write.Appender;
@@ -42,6 +43,7 @@ public final class Cleaner {
     private final LogTail tail;
     private final Relocator relocator;
     private final ChunkReader chunks;
+    private final IoTaskRunner ioTasks;
 
     private Optional<Victim> victim = Optional.empty();
     private long movedBytes;
@@ -60,6 +62,9 @@ public final class Cleaner {
         /** The first chunk that has not been taken. */
         Optional<Chunk.Start> next;
 
+        /** Whether map pages for the chunk are being read. */
+        boolean awaitsMaps;
+
         Victim(Device device, int segment) {
             long start = device.segments.start(segment);
             long end = start + device.segments.segmentBytes();
@@ -77,6 +82,7 @@ public final class Cleaner {
             Device device, LogTail tail, Appender appender, IoTaskRunner ioTasks, int chunkBytes) {
         this.device = device;
         this.tail = tail;
+        this.ioTasks = ioTasks;
         this.relocator = new Relocator(device, tail, appender);
         this.chunks = new ChunkReader(device, ioTasks, chunkBytes);
     }
@@ -97,7 +103,8 @@ public final class Cleaner {
 
     /** Returns whether {@link #stepWithoutBlocking} can do nothing until a read completes. */
     boolean awaitsRead() {
-        return chunks.reading() && victim.isPresent() && victim.get().chunk.isEmpty();
+        return victim.isPresent()
+                && (victim.get().chunk.isEmpty() ? chunks.reading() : victim.get().awaitsMaps);
     }
 
     /** Returns whether a read in flight keeps a segment from being freed. */
@@ -149,6 +156,12 @@ public final class Cleaner {
         victim = Optional.of(new Victim(device, segment));
     }
 
+    /** Leaves the victim, with the data that has not been moved. */
+    void abandon() {
+        chunks.discard();
+        victim = Optional.empty();
+    }
+
     private double score(int segment, long now) {
         double used = device.segments.used(segment);
         double age = now - device.segments.generation(segment);
@@ -178,20 +191,26 @@ public final class Cleaner {
             Victim v = victim.get();
             if (device.segments.generation(v.segment) != v.generation) {
                 // Clients overwrote the remaining data, and a checkpoint freed the segment.
-                chunks.discard();
-                victim = Optional.empty();
+                abandon();
             } else if (v.chunk.isPresent()) {
+                if (v.awaitsMaps && !mayBlock) {
+                    break;
+                }
                 long fetches = device.cache.fetches();
                 long before = movedBytes;
                 passed += moveNext(v, v.chunk.get());
-                left -= RECORD_COST + movedBytes - before;
+                // However short a moved block is, the next checkpoint may store a page for it.
+                left -=
+                        RECORD_COST
+                                + (movedBytes == before
+                                        ? 0
+                                        : Math.max(Blocks.SIZE, movedBytes - before));
                 left -= (device.cache.fetches() - fetches) * FETCH_COST;
             } else if (v.next.isEmpty()) {
                 // This is the end of the segment, or a damaged record. Live data after a damaged
                 // record stays where it is, and keeps the segment in use.
                 device.segments.cleaned(v.segment, v.generation);
-                chunks.discard();
-                victim = Optional.empty();
+                abandon();
             } else if (!takeChunk(v, v.next.get(), mayBlock)) {
                 break;
             }
@@ -210,6 +229,11 @@ public final class Cleaner {
         v.chunk = Optional.of(chunk).filter(Chunk::hasRecords);
         v.next = chunk.next();
         v.next.ifPresent(chunks::prefetch);
+        if (device.cached != null) {
+            v.awaitsMaps = true;
+            MapPrefetch.start(
+                    device, ioTasks, relocator.uncachedMaps(chunk), () -> v.awaitsMaps = false);
+        }
         return true;
     }
 
@@ -219,11 +243,14 @@ public final class Cleaner {
         if (chunk.hasRecords()) {
             Chunk.Entry entry = chunk.takeRecord();
             movedBytes += relocator.moveRecord(v.reader, entry);
-            length = entry.frame().recordBytes() - ((long) entry.blocks() << Blocks.SHIFT);
+            length = entry.frame().recordBytes() - entry.blockBytes();
         } else {
             List<Chunk.Block> blocks = chunk.takePage();
             movedBytes += relocator.moveBlocks(chunk, blocks);
-            length = (long) blocks.size() << Blocks.SHIFT;
+            length = 0;
+            for (Chunk.Block block : blocks) {
+                length += block.length();
+            }
         }
         if (!chunk.hasRecords() && !chunk.hasBlocks()) {
             chunks.recycle(chunk);

@@ -239,6 +239,9 @@ public final class Housekeeping {
     }
 
     private void clean(boolean needed) throws IOException {
+        if (cleaner.active() && space.stopsCleaning()) {
+            cleaner.abandon();
+        }
         if (needed || space.isVeryShort()) {
             debt.cancel();
             gainSpace(needed ? MAX_UTILIZATION_WHEN_BLOCKED : space.worthCleaningUtilization());

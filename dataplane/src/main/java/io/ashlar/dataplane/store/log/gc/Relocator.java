@@ -1,9 +1,8 @@
 package io.ashlar.dataplane.store.log.gc;
 
 import io.ashlar.common.block.Blocks;
-import io.ashlar.common.block.Checksum;
 import io.ashlar.common.id.MirrorId;
-import io.ashlar.dataplane.journal.Position;
+import io.ashlar.dataplane.store.log.format.BlockCodec;
 import io.ashlar.dataplane.store.log.format.BlockEntry;
 import io.ashlar.dataplane.store.log.format.LogRecord;
 import io.ashlar.dataplane.store.log.format.MapRoot;
@@ -12,6 +11,7 @@ import io.ashlar.dataplane.store.log.format.RecordType;
 import io.ashlar.dataplane.store.log.format.SegmentReader;
 import io.ashlar.dataplane.store.log.state.BlockMap;
 import io.ashlar.dataplane.store.log.state.Device;
+import io.ashlar.dataplane.store.log.state.LogRange;
 import io.ashlar.dataplane.store.log.state.MapPage;
 import io.ashlar.dataplane.store.log.state.MirrorState;
 import io.ashlar.dataplane.store.log.state.StoredPage;
@@ -19,7 +19,7 @@ import io.ashlar.dataplane.store.log.write.Appender;
 import io.ashlar.dataplane.store.log.write.LogTail;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -125,9 +125,7 @@ final class Relocator {
     }
 
     /**
-     * Moves the live ones among blocks of one map page, in one record. If that record does not fit
-     * into the rest of the current segment, it is split. Without splitting, the unused ends of
-     * small segments could waste as much space as cleaning frees.
+     * Moves the live ones among blocks of one map page.
      *
      * @return the bytes of block data moved
      */
@@ -136,71 +134,48 @@ final class Relocator {
         if (mirror == null) {
             return 0;
         }
-        int pageIndex = blocks.getFirst().page();
-        int most = Math.min(blocks.size(), Blocks.PER_PAGE);
-        ByteBuffer body =
-                ByteBuffer.allocate(most * BlockEntry.BYTES).order(ByteOrder.LITTLE_ENDIAN);
-        ByteBuffer payload = ByteBuffer.allocate(most << Blocks.SHIFT);
-        long moved = 0;
+        Relocation moved =
+                new Relocation(tail, appender, mirror, blocks.getFirst().page(), blocks.size());
         for (Chunk.Block block : blocks) {
-            int index = BlockMap.indexOf(block.number());
             MapPage page = mirror.versions.pagePointingTo(block.number(), block.at());
             if (page == null) {
                 continue;
             }
-            int checksum = page.checksum(index);
-            long seq = page.seq(index);
-            boolean whole = chunk.copy(block, data) && Checksum.ofBlock(data, 0) == checksum;
+            BlockEntry entry = page.entry(BlockMap.indexOf(block.number()));
+            boolean whole = chunk.copy(block, data) && isIntact(entry);
             if (!whole) {
-                if (device.readable.read(ByteBuffer.wrap(data), block.at()) < Blocks.SIZE) {
+                if (device.readable.read(ByteBuffer.wrap(data, 0, block.length()), block.at())
+                        < block.length()) {
                     continue; // keep the block and its segment: a later read may succeed
                 }
-                whole = Checksum.ofBlock(data, 0) == checksum;
-            }
-            if (!body.hasRemaining() || fillsSegment(body.position(), payload.position())) {
-                moved += relocate(mirror, pageIndex, body, payload);
+                whole = isIntact(entry);
             }
             // A damaged block is not moved. It is marked lost, so that reads report it.
-            byte kind = whole ? BlockEntry.DATA : BlockEntry.LOST;
-            new BlockEntry(index, kind, whole ? checksum : 0, seq).write(body);
-            if (whole) {
-                payload.put(data);
+            moved.add(
+                    whole ? entry : new BlockEntry(entry.index(), BlockEntry.LOST, 0, entry.seq()),
+                    data);
+        }
+        return moved.finish();
+    }
+
+    private boolean isIntact(BlockEntry entry) {
+        return BlockCodec.isIntact(data, 0, entry.storedBytes(), entry.checksum());
+    }
+
+    /** Returns the parts of maps for which moving a chunk's blocks would wait for the disk. */
+    List<LogRange> uncachedMaps(Chunk chunk) {
+        List<LogRange> ranges = new ArrayList<>();
+        Chunk.Block previous = null;
+        for (Chunk.Block block : chunk.blocks()) {
+            MirrorState mirror =
+                    previous != null && previous.sharesPageWith(block)
+                            ? null
+                            : mirrorOf(block.owner());
+            if (mirror != null && block.page() < mirror.map.pages()) {
+                ranges.addAll(mirror.map.uncachedRanges(block.page()));
             }
+            previous = block;
         }
-        return moved + relocate(mirror, pageIndex, body, payload);
-    }
-
-    /** Returns whether one more block would not fit into the segment that takes this record. */
-    private boolean fillsSegment(int bodyBytes, int payloadBytes) {
-        boolean fitsCurrent = tail.paddedBytes(bodyBytes, payloadBytes) <= tail.remainingBytes();
-        long more = tail.paddedBytes(bodyBytes + BlockEntry.BYTES, payloadBytes + Blocks.SIZE);
-        return more > (fitsCurrent ? tail.remainingBytes() : tail.maxRecordBytes());
-    }
-
-    private long relocate(MirrorState mirror, int page, ByteBuffer body, ByteBuffer payload)
-            throws IOException {
-        byte[] entries = taken(body);
-        byte[] blocks = taken(payload);
-        if (entries.length > 0) {
-            LogRecord record =
-                    new LogRecord(
-                            RecordType.RELOCATE,
-                            false,
-                            mirror.row.owner(),
-                            Position.START,
-                            page,
-                            entries.length / BlockEntry.BYTES,
-                            0,
-                            entries);
-            appender.append(mirror, record, blocks);
-        }
-        return blocks.length;
-    }
-
-    private static byte[] taken(ByteBuffer from) {
-        byte[] bytes = new byte[from.position()];
-        from.flip().get(bytes);
-        from.clear();
-        return bytes;
+        return ranges;
     }
 }

@@ -5,6 +5,7 @@ import io.ashlar.common.block.Checksum;
 import io.ashlar.common.block.Payload;
 import io.ashlar.dataplane.store.file.ByteSource;
 import io.ashlar.dataplane.store.file.CachedBytes;
+import io.ashlar.dataplane.store.log.format.BlockCodec;
 import io.ashlar.dataplane.store.log.format.BlockEntry;
 import io.ashlar.dataplane.store.log.state.MapPage;
 import java.io.IOException;
@@ -28,9 +29,9 @@ public final class BlockRead {
     static final int MAX_CACHED_BLOCKS = CachedBytes.MOST / Blocks.SIZE;
 
     /** A run of {@code count} blocks, from block {@code first}, that is contiguous in the log. */
-    record Piece(int first, int count, long at) {
+    record Piece(int first, int count, long at, int length) {
         long end() {
-            return at + ((long) count << Blocks.SHIFT);
+            return at + length;
         }
     }
 
@@ -38,6 +39,7 @@ public final class BlockRead {
     private final long[] at;
     private final long[] seqs;
     private final int[] checksums;
+    private final int[] lengths;
     private byte @Nullable [] bytes;
     private final boolean[] bad;
 
@@ -50,6 +52,7 @@ public final class BlockRead {
         this.at = new long[count];
         this.seqs = new long[count];
         this.checksums = new int[count];
+        this.lengths = new int[count];
         Arrays.fill(checksums, Checksum.ZERO_BLOCK);
         this.bad = new boolean[count];
         this.fetched = new boolean[count];
@@ -60,12 +63,17 @@ public final class BlockRead {
      * of {@code page} describes.
      */
     public void add(int i, MapPage page, int index) {
-        seqs[i] = page.seq(index);
-        byte kind = page.kind(index);
-        bad[i] = kind == BlockEntry.LOST;
-        if (kind == BlockEntry.DATA) {
-            at[i] = page.at(index);
-            checksums[i] = page.checksum(index);
+        add(i, page.entry(index), page.at(index));
+    }
+
+    /** Selects the data for block {@code i} of this read: the version at a log offset. */
+    public void add(int i, BlockEntry version, long offset) {
+        seqs[i] = version.seq();
+        bad[i] = version.kind() == BlockEntry.LOST;
+        if (version.kind() == BlockEntry.DATA) {
+            at[i] = offset;
+            checksums[i] = version.checksum();
+            lengths[i] = version.storedBytes();
         }
     }
 
@@ -76,7 +84,7 @@ public final class BlockRead {
 
     /** Returns the number of bytes to read from the log. */
     long dataBytes() {
-        return Arrays.stream(at).filter(place -> place != 0).count() << Blocks.SHIFT;
+        return Arrays.stream(lengths).asLongStream().sum();
     }
 
     /** Returns whether this read has at most {@link #MAX_CACHED_BLOCKS} blocks. */
@@ -100,10 +108,34 @@ public final class BlockRead {
         int n = 1;
         while (at[first] != 0
                 && first + n < at.length
-                && at[first + n] == at[first] + ((long) n << Blocks.SHIFT)) {
+                && at[first + n] == at[first + n - 1] + lengths[first + n - 1]) {
             n++;
         }
         return n;
+    }
+
+    /** Returns the length of a run in the log. */
+    private int length(int first, int count) {
+        int last = first + count - 1;
+        return (int) (at[last] - at[first]) + lengths[last];
+    }
+
+    private boolean hasCompressed(int first, int count) {
+        return length(first, count) < count << Blocks.SHIFT;
+    }
+
+    /**
+     * Decodes block {@code i} into the result, from the bytes of a run that starts with block
+     * {@code first}. Returns whether it is valid.
+     */
+    private boolean decode(int i, byte[] run, int first) {
+        return BlockCodec.decode(
+                run,
+                (int) (at[i] - at[first]),
+                lengths[i],
+                checksums[i],
+                bytes(),
+                i << Blocks.SHIFT);
     }
 
     /** Returns a new list of the pieces that have not been fetched. */
@@ -113,7 +145,7 @@ public final class BlockRead {
         for (int i = 0; i < at.length; i += n) {
             n = contiguousBlocks(i);
             if (at[i] != 0 && !fetched[i]) {
-                pieces.add(new Piece(i, n, at[i]));
+                pieces.add(new Piece(i, n, at[i], length(i, n)));
             }
         }
         return pieces;
@@ -122,12 +154,18 @@ public final class BlockRead {
     /** Reads and verifies a piece if it is short and cached, and returns whether it was. */
     boolean takeCached(CachedBytes cache, Piece piece) {
         return piece.count <= MAX_CACHED_BLOCKS
-                && cache.read(
-                        piece.count << Blocks.SHIFT, piece.at, sink(piece.first, piece.count));
+                && cache.read(piece.length, piece.at, sink(piece.first, piece.count));
     }
 
     /** Copies a piece from {@code source}. It counts as fetched only if all checksums match. */
     void takeIfValid(Piece piece, MemorySegment source, long offset) {
+        if (hasCompressed(piece.first, piece.count)) {
+            byte[] run = source.asSlice(offset, piece.length).toArray(ValueLayout.JAVA_BYTE);
+            fetched[piece.first] =
+                    IntStream.range(piece.first, piece.first + piece.count)
+                            .allMatch(i -> decode(i, run, piece.first));
+            return;
+        }
         byte[] bytes = bytes();
         MemorySegment.copy(
                 source,
@@ -152,7 +190,7 @@ public final class BlockRead {
         int n;
         for (int i = 0; i < at.length; i += n) {
             n = contiguousBlocks(i);
-            if (at[i] != 0 && !cache.read(n << Blocks.SHIFT, at[i], sink(i, n))) {
+            if (at[i] != 0 && !cache.read(length(i, n), at[i], sink(i, n))) {
                 return false;
             }
         }
@@ -177,14 +215,14 @@ public final class BlockRead {
         return at[first] == 0
                 || fetched[first]
                 || (count <= MAX_CACHED_BLOCKS
-                        && cache.fetch(count << Blocks.SHIFT, at[first], sink(first, count)));
+                        && cache.fetch(length(first, count), at[first], sink(first, count)));
     }
 
     /**
      * Like {@link #run}, but with all disk reads in flight at once. Blocks that have arrived are
      * taken from the page cache, so that only real waits count towards the disk's latency.
      */
-    void runConcurrently(CachedBytes cache) throws IOException {
+    public void runConcurrently(CachedBytes cache) throws IOException {
         if (fetch(cache)) {
             return;
         }
@@ -204,6 +242,14 @@ public final class BlockRead {
      * significant part of the cost of a cached read.
      */
     private CachedBytes.Sink sink(int first, int count) {
+        if (hasCompressed(first, count)) {
+            return found -> {
+                for (int i = first; i < first + count; i++) {
+                    bad[i] = !decode(i, found, first);
+                }
+                fetched[first] = true;
+            };
+        }
         return found -> {
             for (int i = 0; i < count; i++) {
                 bad[first + i] = Checksum.ofBlock(found, i << Blocks.SHIFT) != checksums[first + i];
@@ -218,6 +264,28 @@ public final class BlockRead {
     }
 
     private void read(int first, int count) throws IOException {
+        if (hasCompressed(first, count)) {
+            readCompressed(first, first + count);
+        } else {
+            readPlain(first, count);
+        }
+    }
+
+    private void readCompressed(int first, int end) throws IOException {
+        for (int i = first; i < end; ) {
+            int from = i;
+            byte[] run = new byte[length(from, end - from)];
+            long readTo = at[from] + log.read(ByteBuffer.wrap(run), at[from]);
+            for (; i < end && at[i] + lengths[i] <= readTo; i++) {
+                bad[i] = !decode(i, run, from);
+            }
+            if (i < end) {
+                bad[i++] = true;
+            }
+        }
+    }
+
+    private void readPlain(int first, int count) throws IOException {
         byte[] bytes = bytes();
         int i = first;
         int end = first + count;
@@ -260,7 +328,7 @@ public final class BlockRead {
         return Arrays.copyOf(found, n);
     }
 
-    boolean isBad(int i) {
+    public boolean isBad(int i) {
         return bad[i];
     }
 

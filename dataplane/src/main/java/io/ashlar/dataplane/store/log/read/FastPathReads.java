@@ -1,7 +1,6 @@
 package io.ashlar.dataplane.store.log.read;
 
 import io.ashlar.common.block.BlockRange;
-import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.store.ReadLoop;
@@ -253,8 +252,7 @@ public final class FastPathReads implements AutoCloseable {
         boolean fetchDirectly(ReadLoop loop) {
             List<BlockRead.Piece> pieces = lookup.read.missingPieces();
             List<LogRange> ranges = new ArrayList<>(pieces.size());
-            pieces.forEach(
-                    piece -> ranges.add(new LogRange(piece.at(), piece.count() << Blocks.SHIFT)));
+            pieces.forEach(piece -> ranges.add(new LogRange(piece.at(), piece.length())));
             return !admission.admits(ranges.getFirst())
                     && direct.fetch(
                             loop,

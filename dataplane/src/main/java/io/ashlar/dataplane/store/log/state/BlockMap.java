@@ -66,6 +66,9 @@ public final class BlockMap {
     /** The live blocks in the {@link #counted} pages. */
     private long countedBlocks;
 
+    /** What compression saves of those blocks. */
+    private long savedBytes;
+
     /** The counts that follow the changes of this mirror's maps. */
     private VersionCounts counts = new VersionCounts();
 
@@ -234,6 +237,11 @@ public final class BlockMap {
         return countedBlocks;
     }
 
+    /** Returns what compression saves of the {@link #countedBlocks}. */
+    long savedBytes() {
+        return savedBytes;
+    }
+
     /** Returns the number of the other pages. How many live blocks they have is not stored. */
     int unloadedPages() {
         return Math.max(0, used() - counted.cardinality());
@@ -284,6 +292,7 @@ public final class BlockMap {
             counted.set(page.number());
             for (int i = 0; i < Blocks.PER_PAGE; i++) {
                 countedBlocks += page.at(i) == 0 ? 0 : 1;
+                savedBytes += page.savedBytes(i);
             }
         }
     }
@@ -312,7 +321,7 @@ public final class BlockMap {
         }
         for (int i = 0; i < Blocks.PER_PAGE; i++) {
             long seq = highestSeq.applyAsLong((long) number * Blocks.PER_PAGE + i);
-            page.put(i, BlockEntry.LOST, seq, 0, MapPage.UNSURE);
+            page.put(i, BlockEntry.LOST, seq, 0, MapPage.UNSURE, 0);
         }
         counts.reset();
         cache.change(page);
@@ -322,6 +331,15 @@ public final class BlockMap {
 
     /** Sets a block's entry, and updates the segments' counts of live blocks. */
     public void put(long block, byte kind, long seq, long at, int checksum) {
+        put(block, kind, seq, at, checksum, 0);
+    }
+
+    /** Like {@link #put(long, byte, long, long, int)}, for a version that may be encoded. */
+    void put(long block, BlockEntry entry, long at) {
+        put(block, entry.kind(), entry.seq(), at, entry.checksum(), entry.encodedBytes());
+    }
+
+    private void put(long block, byte kind, long seq, long at, int checksum, int encodedBytes) {
         MapPage page = pageOf(block);
         if (page == empty) {
             page = keep(cache.create(this, (int) (block / Blocks.PER_PAGE)));
@@ -333,11 +351,12 @@ public final class BlockMap {
             counts.replacing(page, index, seq, at);
         }
         countedBlocks += Long.signum(at) - Long.signum(page.at(index));
-        segments.count(page.at(index), -1);
+        savedBytes += Segments.saving(encodedBytes) - page.savedBytes(index);
+        segments.count(page.at(index), page.encodedBytes(index), -1);
         stamp.beginWrite();
-        page.put(index, kind, seq, at, checksum);
+        page.put(index, kind, seq, at, checksum, encodedBytes);
         stamp.endWrite();
-        segments.count(at, 1);
+        segments.count(at, encodedBytes, 1);
     }
 
     private void count(int change) {
@@ -536,7 +555,7 @@ public final class BlockMap {
 
     private void clear(MapPage page) {
         for (int i = 0; i < Blocks.PER_PAGE; i++) {
-            segments.count(page.at(i), -1);
+            segments.count(page.at(i), page.encodedBytes(i), -1);
         }
         remove(page);
     }

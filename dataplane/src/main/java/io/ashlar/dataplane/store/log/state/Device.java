@@ -56,7 +56,7 @@ public final class Device implements AutoCloseable {
     public final LinkedHashSet<SnapshotVersions> needingPrune = new LinkedHashSet<>();
 
     /**
-     * The format version of the table and root. It rises before the first snapshot record is
+     * The format version of the table and root. It rises before the first record that needs it is
      * appended.
      */
     public int version = DeviceTable.VERSION;

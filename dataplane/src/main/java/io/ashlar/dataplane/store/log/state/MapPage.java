@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.ashlar.common.block.Blocks;
+import io.ashlar.dataplane.store.log.format.BlockCodec;
 import io.ashlar.dataplane.store.log.format.BlockEntry;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -21,7 +22,9 @@ import java.nio.ByteOrder;
  *   <li>The second holds the low 32 bits of the seq, and the block's CRC32C.
  * </ul>
  *
- * <p>These field widths limit a device to 128 TiB, and an extent to 2^50 changes.
+ * <p>The top bit of the seq marks an encoded block ({@link BlockCodec}). The next 5 bits then hold
+ * its length, which leaves 44 for the seq. These field widths limit a device to 128 TiB, and an
+ * extent to 2^49 changes.
  *
  * <p>In memory, the entries are followed by a bitmap of the blocks that changed since the page was
  * last stored in full. If few blocks have changed, a checkpoint stores only their entries, as a
@@ -38,13 +41,19 @@ public final class MapPage {
     /** The size of a page in memory, in bytes. */
     static final int MEMORY = Blocks.SIZE + Blocks.PER_PAGE / Byte.SIZE;
 
-    public static final long MAX_SEQ = (1L << 50) - 1;
+    public static final long MAX_SEQ = (1L << 49) - 1;
+
+    /** A block with a higher seq is never encoded. */
+    static final long MAX_ENCODED_SEQ = (1L << 44) - 1;
+
     public static final long MAX_BYTES = 1L << 47;
 
     private static final ValueLayout.OfLong WORD = JAVA_LONG.withOrder(ByteOrder.LITTLE_ENDIAN);
     private static final int AT_BITS = 44;
     private static final long AT_MASK = (1L << AT_BITS) - 1;
-    private static final long SEQ_HIGH_MASK = (1L << 18) - 1;
+    private static final long ENCODED = 1L << 61;
+    private static final int LENGTH_SHIFT = 56;
+    private static final int LENGTH_MASK = 31;
     private static final int BLOCK_BYTES = 16;
     private static final int MASK_BYTES = MEMORY - Blocks.SIZE;
 
@@ -97,8 +106,26 @@ public final class MapPage {
     }
 
     public long seq(int index) {
-        long high = (first(index) >>> AT_BITS) & SEQ_HIGH_MASK;
-        return high << 32 | second(index) >>> 32;
+        long word = first(index);
+        long seq = word >>> AT_BITS << 32 | second(index) >>> 32;
+        return seq & ((word & ENCODED) == 0 ? MAX_SEQ : MAX_ENCODED_SEQ);
+    }
+
+    /** See {@link BlockEntry#encodedBytes}. */
+    public int encodedBytes(int index) {
+        long word = first(index);
+        return (word & ENCODED) == 0
+                ? 0
+                : (((int) (word >>> LENGTH_SHIFT) & LENGTH_MASK) + 1) * BlockCodec.UNIT;
+    }
+
+    /** Returns by how many bytes a block counts less, because it is compressed. */
+    public int savedBytes(int index) {
+        return Segments.saving(encodedBytes(index));
+    }
+
+    public BlockEntry entry(int index) {
+        return new BlockEntry(index, kind(index), checksum(index), seq(index), encodedBytes(index));
     }
 
     /** Returns the block's byte offset in the log, or 0 if it has no data. */
@@ -122,12 +149,19 @@ public final class MapPage {
         return kind(index) == BlockEntry.LOST && checksum(index) == UNSURE;
     }
 
-    void put(int index, byte kind, long seq, long at, int checksum) {
-        if (seq < 0 || seq > MAX_SEQ || (at & 7) != 0 || at >= MAX_BYTES) {
+    void put(int index, byte kind, long seq, long at, int checksum, int encodedBytes) {
+        if (seq < 0
+                || seq > (encodedBytes == 0 ? MAX_SEQ : MAX_ENCODED_SEQ)
+                || (at & 7) != 0
+                || at >= MAX_BYTES) {
             throw new IllegalArgumentException("seq " + seq + ", location " + at);
         }
         long offset = (long) index << 4;
-        words.set(WORD, offset, (long) kind << 62 | seq >>> 32 << AT_BITS | at >>> 3);
+        long encoding =
+                encodedBytes == 0
+                        ? 0
+                        : ENCODED | (encodedBytes / BlockCodec.UNIT - 1L) << LENGTH_SHIFT;
+        words.set(WORD, offset, (long) kind << 62 | encoding | seq >>> 32 << AT_BITS | at >>> 3);
         words.set(WORD, offset + Long.BYTES, seq << 32 | (checksum & 0xffffffffL));
         long bits = maskAt(index >>> 6);
         words.set(WORD, bits, words.get(WORD, bits) | 1L << index);

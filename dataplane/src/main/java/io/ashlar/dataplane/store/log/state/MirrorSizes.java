@@ -18,24 +18,33 @@ public final class MirrorSizes {
     private MirrorSizes() {}
 
     public static Map<MirrorId, Long> of(Device device) {
-        long unknownBlocks = device.segments.liveBytes() >> Blocks.SHIFT;
+        long unknownBytes = device.segments.liveBytes();
         long unknownPages = 0;
         for (MirrorState mirror : device.mirrors.values()) {
             for (BlockMap map : mirror.versions.maps()) {
-                unknownBlocks -= map.countedBlocks();
+                unknownBytes -= countedBytes(map);
                 unknownPages += map.unloadedPages();
             }
         }
         double blocksPerPage =
-                Math.clamp((double) unknownBlocks / Math.max(1, unknownPages), 0, Blocks.PER_PAGE);
+                Math.clamp(
+                        (double) unknownBytes / Blocks.SIZE / Math.max(1, unknownPages),
+                        0,
+                        Blocks.PER_PAGE);
         Map<MirrorId, Long> sizes = new HashMap<>();
         for (MirrorState mirror : device.mirrors.values()) {
-            long blocks = 0;
+            long bytes = 0;
             for (BlockMap map : mirror.versions.maps()) {
-                blocks += map.countedBlocks() + Math.round(map.unloadedPages() * blocksPerPage);
+                bytes +=
+                        countedBytes(map)
+                                + (Math.round(map.unloadedPages() * blocksPerPage) << Blocks.SHIFT);
             }
-            sizes.put(mirror.row.id(), blocks << Blocks.SHIFT);
+            sizes.put(mirror.row.id(), bytes);
         }
         return sizes;
+    }
+
+    private static long countedBytes(BlockMap map) {
+        return (map.countedBlocks() << Blocks.SHIFT) - map.savedBytes();
     }
 }

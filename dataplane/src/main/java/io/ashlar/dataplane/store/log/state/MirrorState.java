@@ -5,6 +5,7 @@ import io.ashlar.common.block.BlockSet;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.StoredMirror;
+import io.ashlar.dataplane.store.log.format.BlockEntry;
 import io.ashlar.dataplane.store.log.format.MapRoot;
 import io.ashlar.dataplane.store.log.format.MirrorRow;
 import io.ashlar.dataplane.store.log.format.PageList;
@@ -23,6 +24,7 @@ public final class MirrorState {
     public final BlockMap map;
     public final SnapshotVersions versions;
     public final TailIndex tail;
+    public final PlainPages plain;
 
     /** The row that the next device table will contain. */
     public MirrorRow row;
@@ -43,6 +45,7 @@ public final class MirrorState {
                 new BlockMap(
                         row.owner(), 0, row.label().extentBlocks(), device, block -> last.seq());
         this.versions = new SnapshotVersions(device, map);
+        this.plain = new PlainPages(versions);
     }
 
     /** Replaces the label, and grows the maps if the extent has grown. */
@@ -78,14 +81,20 @@ public final class MirrorState {
         }
         map.restore(image);
         versions.restore(image.versions());
+        image.index()
+                .forEach(part ->
+                        plain.add(
+                                part.number() * MapIndex.PAGES,
+                                Math.min(map.pages(), (part.number() + 1) * MapIndex.PAGES)));
+        image.pages().forEach(page -> plain.add(page.number(), page.number() + 1));
     }
 
     /** Records that a block version has moved to another offset, or is lost. */
-    public void move(long block, byte kind, long seq, long at, int checksum) {
+    public void move(long block, BlockEntry moved, long at) {
         if (versions.hasLayers()) {
-            versions.move(block, kind, seq, at, checksum);
+            versions.move(block, moved, at);
         } else {
-            map.put(block, kind, seq, at, checksum);
+            map.put(block, moved, at);
         }
     }
 

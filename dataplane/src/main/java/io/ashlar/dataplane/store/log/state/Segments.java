@@ -21,6 +21,18 @@ public final class Segments {
 
     private static final VarHandle GENERATION = MethodHandles.arrayElementVarHandle(long[].class);
 
+    /**
+     * What a compressed block may need for its entry and a record header, once it has been moved
+     * alone.
+     */
+    private static final int COMPRESSED_OVERHEAD = 128;
+
+    /**
+     * A block counts at least this much, which bounds the map entries that cleaning a segment
+     * changes.
+     */
+    private static final int MIN_BLOCK_BYTES = 512;
+
     private final int segmentBytes;
 
     /** Each segment's generation, or 0 if it is free. Generations are never reused. */
@@ -31,6 +43,9 @@ public final class Segments {
 
     /** The number of blocks in each segment that maps point to. */
     private final int[] live;
+
+    /** By how many bytes those blocks count less, because they are compressed. */
+    private final long[] saved;
 
     /** The number of blocks in each segment that belong to changes above a mirror's floor. */
     private final int[] tail;
@@ -57,6 +72,9 @@ public final class Segments {
 
     /** The sum of {@link #live}. */
     private long liveBlocks;
+
+    /** The sum of {@link #saved}. */
+    private long savedBytes;
 
     /** How many times a segment has lost its last live block. */
     private long vacated;
@@ -86,6 +104,7 @@ public final class Segments {
         this.generations = new long[count];
         this.salts = new long[count];
         this.live = new int[count];
+        this.saved = new long[count];
         this.tail = new int[count];
         this.maps = new int[count];
         this.pins = new int[count];
@@ -153,9 +172,13 @@ public final class Segments {
     /**
      * Returns the number of blocks that must be retained: live blocks, changes above the floor, and
      * map pages. A live block above the floor counts twice, which is a small and safe overestimate.
+     * A compressed block counts as a fraction.
      */
     public long keptBlocks() {
-        return liveBlocks + tailBlocks + blocksOf(mapPages + reservedPages);
+        return liveBlocks
+                - (savedBytes >> Blocks.SHIFT)
+                + tailBlocks
+                + blocksOf(mapPages + reservedPages);
     }
 
     /** Returns the log blocks that map pages need. Deltas and index entries add at most a fifth. */
@@ -168,9 +191,25 @@ public final class Segments {
         return blocks / 6 * 5;
     }
 
-    /** Returns the bytes of block data that maps point to. */
+    /** Returns the bytes of block data that maps point to, after compression. */
     public long liveBytes() {
-        return liveBlocks << Blocks.SHIFT;
+        return (liveBlocks << Blocks.SHIFT) - savedBytes;
+    }
+
+    /** Returns the space that compression saves. */
+    public long savedBytes() {
+        return savedBytes;
+    }
+
+    /** Returns the space that a block with this encoded length saves. */
+    static int saving(int encodedBytes) {
+        return encodedBytes == 0
+                ? 0
+                : Blocks.SIZE
+                        - Math.clamp(
+                                (long) encodedBytes + COMPRESSED_OVERHEAD,
+                                MIN_BLOCK_BYTES,
+                                Blocks.SIZE);
     }
 
     /** Records a generation found on the disk, so that it is never reused. */
@@ -213,14 +252,21 @@ public final class Segments {
         return live.clone();
     }
 
+    /** Returns a copy of the space that compression saves in each segment. */
+    public long[] savings() {
+        return saved.clone();
+    }
+
     /**
      * Lists the used segments for a root, given their live block counts at the checkpoint position.
      */
-    public List<MapRoot.SegmentUse> uses(int[] liveThen) {
+    public List<MapRoot.SegmentUse> uses(int[] liveThen, long[] savedThen) {
         List<MapRoot.SegmentUse> uses = new ArrayList<>();
         for (int i = 0; i < generations.length; i++) {
             if (generations[i] != 0) {
-                uses.add(new MapRoot.SegmentUse(i, generations[i], salts[i], liveThen[i], maps[i]));
+                uses.add(
+                        new MapRoot.SegmentUse(
+                                i, generations[i], salts[i], liveThen[i], maps[i], savedThen[i]));
             }
         }
         return uses;
@@ -232,6 +278,8 @@ public final class Segments {
             use(use.index(), use.generation(), use.salt());
             live[use.index()] = use.live();
             liveBlocks += use.live();
+            saved[use.index()] = use.saved();
+            savedBytes += use.saved();
             maps[use.index()] = use.maps();
         }
         checkpointed(root);
@@ -287,7 +335,8 @@ public final class Segments {
     /** Returns a segment's approximate utilization, from 0 to 1. */
     public double used(int segment) {
         long blocks = (long) live[segment] + tail[segment];
-        return Math.min(1, (double) (blocks * Blocks.SIZE + maps[segment]) / segmentBytes);
+        return Math.min(
+                1, (double) (blocks * Blocks.SIZE - saved[segment] + maps[segment]) / segmentBytes);
     }
 
     /** Records that the cleaner has moved all it could out of this generation of a segment. */
@@ -329,8 +378,11 @@ public final class Segments {
     }
 
     /** Adjusts the live block count at a log offset. Offset 0 is ignored. */
-    void count(long at, int change) {
+    void count(long at, int encodedBytes, int change) {
         if (at != 0) {
+            long saving = (long) change * saving(encodedBytes);
+            saved[of(at)] += saving;
+            savedBytes += saving;
             adjust(live, of(at), change);
             liveBlocks += change;
             vacated += live[of(at)] == 0 ? 1 : 0;

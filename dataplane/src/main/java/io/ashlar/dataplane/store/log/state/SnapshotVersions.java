@@ -163,7 +163,7 @@ public final class SnapshotVersions {
             counts.kept(page, index);
             BlockMap layer = layerFor(block);
             int before = layer.used();
-            layer.put(block, page.kind(index), seq, page.at(index), page.checksum(index));
+            layer.put(block, page.entry(index), page.at(index));
             reserved(Math.max(0, reserved + before - layer.used()));
         }
     }
@@ -175,7 +175,7 @@ public final class SnapshotVersions {
     public void copy(long block, BlockEntry entry, long at, long until) {
         boolean unsure = entry.kind() == BlockEntry.LOST && entry.checksum() == MapPage.UNSURE;
         if (unsure || isNeeded(entry.seq(), until)) {
-            layerFor(block).put(block, entry.kind(), entry.seq(), at, entry.checksum());
+            layerFor(block).put(block, entry, at);
             counts.reset();
         }
     }
@@ -393,15 +393,16 @@ public final class SnapshotVersions {
      * versions with the same seq, which occur when a mirror diverged before it left the in-sync
      * set.
      */
-    public void move(long block, byte kind, long seq, long at, int checksum) {
+    public void move(long block, BlockEntry moved, long at) {
         int index = BlockMap.indexOf(block);
+        boolean lost = moved.kind() == BlockEntry.LOST;
         for (BlockMap map : maps) {
             MapPage page = map.pageOf(block);
             if (page.kind(index) == BlockEntry.DATA
-                    && page.seq(index) == seq
-                    && (kind == BlockEntry.LOST || page.checksum(index) == checksum)) {
-                map.put(block, kind, seq, at, checksum);
-                if (kind == BlockEntry.LOST) {
+                    && page.seq(index) == moved.seq()
+                    && (lost || page.checksum(index) == moved.checksum())) {
+                map.put(block, moved, at);
+                if (lost) {
                     counts.reset();
                 }
                 return;
@@ -421,8 +422,26 @@ public final class SnapshotVersions {
         return Collections.unmodifiableList(maps);
     }
 
+    /** Returns what compression saves in the pages that have been in memory. */
+    long savedBytes() {
+        long bytes = 0;
+        for (BlockMap map : maps) {
+            bytes += map.savedBytes();
+        }
+        return bytes;
+    }
+
     boolean hasLayers() {
         return !layers.isEmpty();
+    }
+
+    /** Returns the log ranges for which loading a page of all maps would wait for the disk. */
+    public List<LogRange> uncachedRanges(int page) {
+        List<LogRange> ranges = new ArrayList<>(0);
+        for (BlockMap map : maps) {
+            ranges.addAll(map.uncachedRanges(page));
+        }
+        return ranges;
     }
 
     /** Prefetches a page in all layers. */

@@ -39,7 +39,7 @@ public final class SpaceCensus {
             if (!counts.complete() && census.mayContinue() && mirror.stale.isEmpty()) {
                 census.count(mirror, counts);
             }
-            MirrorSpace space = counts.space(mirror.row.id());
+            MirrorSpace space = counts.space(mirror.row.id()).saving(mirror.versions.savedBytes());
             if (!space.isEmpty()) {
                 spaces.add(space);
             }

@@ -94,18 +94,18 @@ public final class AppendRules {
         if (!(record instanceof JournalRecord.CopyPage(PageImage image))) {
             return padded;
         }
-        int more = image.data().blocks();
+        long more = image.data().bytes().length;
         for (BlockMap map : mirror.versions.maps()) {
             MapPage page = map.page(image.page());
             for (int index : BlockSet.indexes(image.mask())) {
-                more -= page.at(index) == 0 ? 0 : 1;
+                more -= page.at(index) == 0 ? 0 : Blocks.SIZE - page.savedBytes(index);
             }
         }
         boolean page = mirror.map.page(image.page()) == mirror.map.empty();
         if (more > 0 && page && !mirror.versions.cuts().isEmpty()) {
-            more++; // a map page for old versions, see SnapshotVersions.copied
+            more += Blocks.SIZE; // a map page for old versions, see SnapshotVersions.copied
         }
-        return Math.max(0, (long) more << Blocks.SHIFT);
+        return Math.max(0, more);
     }
 
     /** Returns whether the record is a repair of a block that has since been overwritten. */

@@ -45,6 +45,7 @@ public final class Checkpoint {
     private final ArrayDeque<Part> parts = new ArrayDeque<>();
     private LogPosition position = LogPosition.START;
     private int[] live = {};
+    private long[] saved = {};
     private boolean running;
     private boolean indexing;
     private boolean rooting;
@@ -75,6 +76,7 @@ public final class Checkpoint {
         running = true;
         position = tail.position();
         live = device.segments.liveBlocks();
+        saved = device.segments.savings();
         for (MirrorState mirror : device.mirrors.values()) {
             subjects.add(new Subject(mirror.image(), List.copyOf(mirror.versions.maps())));
         }
@@ -188,7 +190,7 @@ public final class Checkpoint {
                     subject.image.with(
                             subject.maps.stream().map(map -> map.index().list()).toList()));
         }
-        return new MapRoot(position, device.segments.uses(live), images);
+        return new MapRoot(position, device.segments.uses(live, saved), images);
     }
 
     private void finished(MapRoot root) {

@@ -2,7 +2,6 @@ package io.ashlar.dataplane.store.log.write;
 
 import io.ashlar.common.metrics.Latency;
 import io.ashlar.dataplane.store.StoreAnswer;
-import io.ashlar.dataplane.store.log.format.DeviceTable;
 import io.ashlar.dataplane.store.log.format.MapRoot;
 import io.ashlar.dataplane.store.log.format.SyncedMark;
 import io.ashlar.dataplane.store.log.state.Device;
@@ -32,7 +31,7 @@ public final class Durability {
     private List<Consumer<StoreAnswer>> waiting = new ArrayList<>();
     private Optional<Root> root = Optional.empty();
     private boolean tableChanged;
-    private boolean snapshots;
+    private int wantedVersion;
     private final Latency syncs = new Latency();
     private boolean running;
     private long dirty;
@@ -63,15 +62,17 @@ public final class Durability {
         tableChanged = true;
     }
 
-    /** Makes the next sync raise the table's version, which must precede any snapshot record. */
-    public void expectSnapshots() {
-        snapshots = true;
+    /**
+     * Makes the next sync raise the table's version, which must precede any record that needs it.
+     */
+    public void raiseVersion(int version) {
+        wantedVersion = Math.max(wantedVersion, version);
         tableChanged = true;
     }
 
-    /** Returns whether snapshot records are waiting for the table's new version. */
-    public boolean expectsSnapshots() {
-        return snapshots && device.version < DeviceTable.SNAPSHOTS;
+    /** Returns whether records are waiting for the table's new version. */
+    public boolean raisesVersion() {
+        return device.version < wantedVersion;
     }
 
     /**
@@ -115,7 +116,7 @@ public final class Durability {
                         tableChanged
                                 ? Optional.of(device.table(false, false, 0).encode())
                                 : Optional.empty(),
-                        snapshots ? DeviceTable.SNAPSHOTS : device.version,
+                        Math.max(wantedVersion, device.version),
                         root,
                         waiting);
         dirty = 0;

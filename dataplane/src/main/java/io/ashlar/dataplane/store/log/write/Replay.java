@@ -57,6 +57,7 @@ public final class Replay {
                     payloadAt + ((long) i << Blocks.SHIFT),
                     checksums.getInt());
         }
+        storedPlain(mirror, record.first(), record.blocks());
         changed(mirror, record, at);
     }
 
@@ -127,6 +128,7 @@ public final class Replay {
             next += at == 0 ? 0 : Blocks.SIZE;
             before = version.index();
         }
+        storedPlain(mirror, base, Blocks.PER_PAGE);
         mirror.versions.copied(mirror.map.used() - pages);
     }
 
@@ -136,13 +138,8 @@ public final class Replay {
         for (int i = 0; i < record.blocks(); i++) {
             BlockEntry entry = BlockEntry.read(body);
             boolean data = entry.kind() == BlockEntry.DATA;
-            mirror.move(
-                    record.first() * Blocks.PER_PAGE + entry.index(),
-                    entry.kind(),
-                    entry.seq(),
-                    data ? next : 0,
-                    entry.checksum());
-            next += data ? Blocks.SIZE : 0;
+            mirror.move(record.first() * Blocks.PER_PAGE + entry.index(), entry, data ? next : 0);
+            next += entry.storedBytes();
         }
     }
 
@@ -210,6 +207,7 @@ public final class Replay {
 
     private static void repair(MirrorState mirror, LogRecord record, long payloadAt) {
         int checksum = record.fields().getInt();
+        storedPlain(mirror, record.first(), 1);
         mirror.versions.keepUnsure(record.first());
         mirror.map.put(
                 record.first(), BlockEntry.DATA, record.position().seq(), payloadAt, checksum);
@@ -221,7 +219,21 @@ public final class Replay {
         ByteBuffer checksums = record.fields();
         for (int i = 0; checksums.hasRemaining(); i++) {
             long to = payloadAt + ((long) i << Blocks.SHIFT);
-            mirror.versions.move(record.first() + i, BlockEntry.DATA, seq, to, checksums.getInt());
+            long block = record.first() + i;
+            mirror.versions.move(
+                    block,
+                    new BlockEntry(
+                            BlockMap.indexOf(block), BlockEntry.DATA, checksums.getInt(), seq),
+                    to);
         }
+        if (record.body().length > 0) {
+            storedPlain(mirror, record.first(), record.blocks());
+        }
+    }
+
+    private static void storedPlain(MirrorState mirror, long first, int blocks) {
+        mirror.plain.add(
+                (int) (first / Blocks.PER_PAGE),
+                (int) Math.ceilDiv(first + blocks, Blocks.PER_PAGE));
     }
 }

@@ -261,6 +261,21 @@ public final class SpacePolicy {
         return stuck() || !hasHeadroom ? 0 : Math.max(0, admittedBytes());
     }
 
+    /** Returns the used share of the space for block data, from 0 to 1. */
+    public double fill() {
+        long live = segments.liveBytes();
+        return live / Math.max(1.0, (double) (live + availableBytes()));
+    }
+
+    /**
+     * Returns whether the cleaner must give up its victim to leave space for a checkpoint. A
+     * segment with compressed blocks can change more map pages than {@link #maxVictimUtilization}
+     * allows for.
+     */
+    public boolean stopsCleaning() {
+        return segments.savedBytes() > 0 && !fits(RecordType.RELOCATE, segments.segmentBytes() / 2);
+    }
+
     long marginBytes() {
         return margin;
     }

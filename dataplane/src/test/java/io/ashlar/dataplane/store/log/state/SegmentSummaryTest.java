@@ -78,7 +78,7 @@ class SegmentSummaryTest {
             } else {
                 counts[kind][segment] += change;
                 switch (kind) {
-                    case 0 -> segments.count(at, change);
+                    case 0 -> segments.count(at, 0, change);
                     case 1 -> segments.countTail(at, change);
                     default -> segments.countMap(at, change * 4096);
                 }

@@ -1,0 +1,54 @@
+package io.ashlar.dataplane.store.log.format;
+
+import io.ashlar.common.block.Blocks;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * One block in a record's payload.
+ *
+ * @param number the block's number in the mirror
+ * @param offset the offset of its stored form from the start of the payload
+ */
+public record PayloadBlock(long number, int checksum, int offset, int length) {
+
+    /** Returns a record's blocks in payload order; none for a record without block data. */
+    public static List<PayloadBlock> of(LogRecord record) {
+        return switch (record.type()) {
+            case WRITE, REPAIR, TAIL -> run(record);
+            case COPY, RELOCATE -> entries(record);
+            case ZERO, RESYNC, MAP_PAGE, MAP_CHANGES, MAP_INDEX, CUT, KEEP -> List.of();
+        };
+    }
+
+    private static List<PayloadBlock> run(LogRecord record) {
+        int[] checksums = record.payloadChecksums();
+        List<PayloadBlock> blocks = new ArrayList<>(checksums.length);
+        for (int i = 0; i < checksums.length; i++) {
+            blocks.add(
+                    new PayloadBlock(
+                            record.first() + i, checksums[i], i << Blocks.SHIFT, Blocks.SIZE));
+        }
+        return blocks;
+    }
+
+    private static List<PayloadBlock> entries(LogRecord record) {
+        ByteBuffer body = record.fields();
+        List<PayloadBlock> blocks = new ArrayList<>(record.blocks());
+        int offset = 0;
+        for (int i = 0; i < record.blocks(); i++) {
+            BlockEntry entry = BlockEntry.read(body);
+            if (entry.kind() == BlockEntry.DATA) {
+                blocks.add(
+                        new PayloadBlock(
+                                record.first() * Blocks.PER_PAGE + entry.index(),
+                                entry.checksum(),
+                                offset,
+                                entry.storedBytes()));
+                offset += entry.storedBytes();
+            }
+        }
+        return blocks;
+    }
+}

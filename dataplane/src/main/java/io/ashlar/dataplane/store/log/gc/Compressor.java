@@ -1,0 +1,240 @@
+package io.ashlar.dataplane.store.log.gc;
+
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.store.log.format.DeviceTable;
+import io.ashlar.dataplane.store.log.format.RecordType;
+import io.ashlar.dataplane.store.log.read.MapPrefetch;
+import io.ashlar.dataplane.store.log.state.Device;
+import io.ashlar.dataplane.store.log.state.MirrorState;
+import io.ashlar.dataplane.store.log.state.PlainPages;
+import io.ashlar.dataplane.store.log.task.IoTaskRunner;
+import io.ashlar.dataplane.store.log.write.Appender;
+import io.ashlar.dataplane.store.log.write.Durability;
+import io.ashlar.dataplane.store.log.write.LogTail;
+import io.ashlar.dataplane.store.log.write.SpacePolicy;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Rewrites the plain blocks of the volumes that ask for compression. It takes one map page at a
+ * time, so the blocks also end up in volume order. The plain copies become garbage for the {@link
+ * Cleaner}. Blocks that do not compress are rewritten as well, with a mark, so that they are tried
+ * only once. Runs on the device thread.
+ */
+public final class Compressor {
+    private static final Logger LOG = LoggerFactory.getLogger(Compressor.class);
+
+    /**
+     * A page with fewer plain blocks waits for more. Short records would cost the cleaner more map
+     * updates than they save space.
+     */
+    public static final int MIN_BLOCKS = 16;
+
+    /** The work that examining a page counts as. */
+    private static final int EXAMINE_BYTES = 8 << 10;
+
+    private static final int EXAMINED_PER_STEP = 16;
+    private static final int RETRY_SECONDS = 60;
+
+    private final Device device;
+    private final LogTail tail;
+    private final SpacePolicy space;
+    private final Appender appender;
+    private final Durability durability;
+    private final IoTaskRunner ioTasks;
+    private final CompressionPace pace = new CompressionPace();
+
+    /** The mirrors that the current pass has yet to finish. */
+    private final ArrayDeque<MirrorState> pass = new ArrayDeque<>();
+
+    private volatile Predicate<VolumeId> wanted = _ -> false;
+    private volatile boolean catchingUp;
+    private @Nullable PageCompression task;
+    private int nextPage;
+    private boolean awaitsMaps;
+    private boolean mapsRead;
+    private boolean awaitsSpace;
+    private int pausedSeconds;
+    private boolean stopped;
+
+    public Compressor(
+            Device device,
+            LogTail tail,
+            SpacePolicy space,
+            Appender appender,
+            Durability durability,
+            IoTaskRunner ioTasks) {
+        this.device = device;
+        this.tail = tail;
+        this.space = space;
+        this.appender = appender;
+        this.durability = durability;
+        this.ioTasks = ioTasks;
+    }
+
+    /** Sets the test for the volumes to compress, which must not block. Thread-safe. */
+    public void select(Predicate<VolumeId> volumes) {
+        wanted = volumes;
+    }
+
+    /**
+     * Returns whether the used space is about to shrink, because much plain data is being
+     * compressed. Thread-safe.
+     */
+    public boolean catchingUp() {
+        return catchingUp;
+    }
+
+    /** Starts no more work, because the device is closing. */
+    public void stop() {
+        stopped = true;
+    }
+
+    private boolean isWanted(MirrorState mirror) {
+        return mirror.row.label().key().isEmpty() && wanted.test(mirror.row.label().volume());
+    }
+
+    /** Called once a second. */
+    public void tick() {
+        catchingUp = !pass.isEmpty() && pace.catchesUp() && pausedSeconds == 0;
+        pace.tick();
+        pausedSeconds = Math.max(0, pausedSeconds - 1);
+        beginPass();
+    }
+
+    private void beginPass() {
+        if (pass.isEmpty()) {
+            device.mirrors.values().stream()
+                    .filter(mirror -> mirror.plain.next(0) >= 0 && isWanted(mirror))
+                    .forEach(pass::add);
+            pace.passBegins();
+        }
+    }
+
+    /** Called after a request has appended a record with this much block data. */
+    public void appended(MirrorState mirror, RecordType type, int bytes) {
+        pace.written(bytes);
+        if (bytes > 0 && isWanted(mirror)) {
+            pace.arrived(bytes, type == RecordType.COPY, space.fill());
+            if (pace.throttles()) {
+                beginPass();
+            }
+        }
+    }
+
+    /** Returns whether new data for this mirror must wait until compression has advanced. */
+    public boolean throttles(MirrorState mirror) {
+        return throttles() && isWanted(mirror);
+    }
+
+    /** Returns whether new data for any mirror may have to wait. */
+    public boolean throttles() {
+        return pace.throttles() && (awaitsRead() || busy());
+    }
+
+    /** Returns whether a read is in flight. It may keep a segment from being freed. */
+    public boolean awaitsRead() {
+        return awaitsMaps || (task != null && !task.ended());
+    }
+
+    /** Returns whether a compressed page waits for the cleaner or a checkpoint. */
+    public boolean awaitsSpace() {
+        return awaitsSpace;
+    }
+
+    /** Returns whether {@link #step} has work now. */
+    public boolean busy() {
+        return task != null
+                ? task.ended() && !durability.raisesVersion()
+                : !pass.isEmpty()
+                        && !stopped
+                        && !awaitsMaps
+                        && pausedSeconds == 0
+                        && pace.mayWork(space.fill());
+    }
+
+    /**
+     * Appends the page that has been compressed, and starts on the next. Returns the bytes
+     * appended.
+     *
+     * @param mayGain whether the cleaner or a checkpoint can still free space
+     */
+    public long step(BooleanSupplier mayGain) throws IOException {
+        long appended = task != null && busy() ? finish(task, mayGain) : 0;
+        for (int i = 0; i < EXAMINED_PER_STEP && task == null && busy(); i++) {
+            examineNext();
+        }
+        if (task == null && !awaitsMaps && !busy()) {
+            pace.cancelBacklog();
+        }
+        return appended;
+    }
+
+    private void examineNext() throws IOException {
+        MirrorState mirror = pass.getFirst();
+        int page =
+                mirror.equals(device.mirrors.get(mirror.row.id())) && isWanted(mirror)
+                        ? mirror.plain.next(nextPage)
+                        : -1;
+        if (page < 0) {
+            pass.remove();
+            nextPage = 0;
+            return;
+        }
+        nextPage = page;
+        if (!mapsRead) {
+            mapsRead = true;
+            awaitsMaps = true;
+            MapPrefetch.start(
+                    device,
+                    ioTasks,
+                    mirror.versions.uncachedRanges(page),
+                    () -> awaitsMaps = false);
+            return;
+        }
+        mapsRead = false;
+        nextPage++;
+        pace.worked(EXAMINE_BYTES);
+        List<PlainPages.Version> versions = mirror.plain.take(page);
+        if (versions.size() >= MIN_BLOCKS) {
+            tail.flush();
+            task = new PageCompression(device, mirror, page, versions);
+            ioTasks.background(task);
+        }
+    }
+
+    private long finish(PageCompression ended, BooleanSupplier mayGain) throws IOException {
+        if (ended.error().isEmpty() && device.version < DeviceTable.COMPRESSION) {
+            durability.raiseVersion(DeviceTable.COMPRESSION);
+            return 0;
+        }
+        boolean fits = !device.cache.full() && space.fits(RecordType.COPY, ended.maxLogBytes());
+        awaitsSpace = !fits && !stopped && (device.cache.full() || mayGain.getAsBoolean());
+        if (awaitsSpace) {
+            return 0;
+        }
+        task = null;
+        if (ended.error().isPresent()) {
+            LOG.error(
+                    "device {}: compression pauses for {} s: {}",
+                    device.superblock.device(),
+                    RETRY_SECONDS,
+                    ended.error().get());
+            pausedSeconds = RETRY_SECONDS;
+        } else if (fits && space.admits(RecordType.COPY, 0)) {
+            long stored = ended.append(tail, appender);
+            pace.compressed(ended.plainBytes(), stored);
+            return stored;
+        } else {
+            pausedSeconds = 1;
+        }
+        ended.postpone();
+        return 0;
+    }
+}

@@ -1,0 +1,83 @@
+package io.ashlar.dataplane.store.log;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.dataplane.store.StoreAnswer;
+import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.dataplane.store.log.format.DeviceTable;
+import io.ashlar.dataplane.store.log.format.MapRoot;
+import io.ashlar.dataplane.store.log.format.Superblock;
+import io.ashlar.dataplane.store.log.format.TwinFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Reads a stored device of format 4. Its bytes are not compared, because zstd's output may change
+ * with its version.
+ */
+class GoldenCompressionTest {
+    private static final int BLOCKS = 16;
+
+    @Test
+    void readsCompressedBlocks() throws IOException {
+        BenchDevice device =
+                new BenchDevice(
+                        GoldenDevice.COMPRESSED.disk(), CrashCheck.environment("boot-1", 1));
+        for (int i = 0; i < 2; i++) {
+            assertEquals(
+                    new StoreAnswer.Blocks(Samples.compressible(i, BLOCKS)),
+                    device.settle(
+                            Samples.M1, new StoreRequest.Read(Samples.range(i * 256L, BLOCKS))));
+        }
+        long checkpointed =
+                MapRoot.decode(device.device().root).segments().stream()
+                        .mapToLong(MapRoot.SegmentUse::saved)
+                        .sum();
+        assertTrue(0 < checkpointed && checkpointed < device.device().segments.savedBytes());
+        assertEquals(Optional.empty(), CrashCheck.compression(device.device()));
+    }
+
+    @Test
+    void earlierReleasesRefuseIt() throws IOException {
+        try (TwinFile table =
+                TwinFile.open(
+                        GoldenDevice.COMPRESSED.disk(),
+                        DeviceTable.NAME,
+                        DeviceTable.MAGIC,
+                        DeviceTable.SNAPSHOTS)) {
+            assertEquals(
+                    ErrorCode.WRONG_VERSION,
+                    assertThrows(StorageException.class, table::read).code());
+        }
+    }
+
+    /**
+     * Regenerates the golden files in the given directory. Use this only for a new format version.
+     */
+    public static void main(String[] args) throws IOException {
+        ForgetfulDisk disk = new ForgetfulDisk();
+        DeviceFormat.format(
+                disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, 4 << 20, 256 << 10, 512));
+        BenchDevice device =
+                new BenchDevice(
+                                disk,
+                                CrashCheck.environment("boot-1", 1),
+                                new LogOptions(1 << 20, 1 << 20, 120 << 10, 0, 16, 1))
+                        .compressing();
+        device.settle(Samples.M1, new StoreRequest.Create(Samples.label(1, 600)));
+        for (int i = 0; i < 2; i++) {
+            device.settle(
+                    Samples.M1,
+                    Samples.write(1, i + 1L, i * 256L, Samples.compressible(i, BLOCKS)));
+            device.pass(1);
+        }
+        device.close();
+        GoldenDevice.COMPRESSED.write(Path.of(args[0]), disk);
+    }
+}
