@@ -5,6 +5,7 @@ import io.ashlar.common.config.Version;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.common.metrics.Metrics;
 import io.ashlar.dataplane.front.ClientResources;
 import io.ashlar.dataplane.front.VolumeLoads;
@@ -32,6 +33,7 @@ import io.ashlar.dataplane.server.attach.SubsystemCatalog;
 import io.ashlar.dataplane.server.attach.VolumeCatalog;
 import io.ashlar.dataplane.server.attach.VolumeOpener;
 import io.ashlar.dataplane.server.control.AddressBook;
+import io.ashlar.dataplane.server.control.CompressionSettings;
 import io.ashlar.dataplane.server.control.DuplicateWarning;
 import io.ashlar.dataplane.server.control.FlushReports;
 import io.ashlar.dataplane.server.control.LeaseFollower;
@@ -97,6 +99,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -327,6 +330,9 @@ public final class StorageServer implements AutoCloseable {
                                                         hosted.suspects(DeviceChecks.MAX_SUSPECTS)))
                                         .withDemand(space.demand())
                                         .withGrowth(serverMetrics.growth())
+                                        .withCompressing(
+                                                devices.stores().stream()
+                                                        .anyMatch(LogStore::compressing))
                                         .withCopying(copies.pollDemand()));
         tasks.withDelay(
                 HEARTBEAT,
@@ -377,6 +383,11 @@ public final class StorageServer implements AutoCloseable {
                 tasks);
         tasks.every(REPORT_DEVICES, "devices", maintenance::reportFailedDevices);
         tasks.every(READ_METRICS, "metrics", () -> serverMetrics.poll(maintenance.slowDevices()));
+        CompressionSettings compression = new CompressionSettings(client);
+        Predicate<VolumeId> compressed =
+                compression.selector(
+                        tasks.every(
+                                CompressionSettings.INTERVAL, "compression", compression::poll));
         SizeReports sizes = new SizeReports(self, client);
         tasks.withDelay(
                 SizeReports.INTERVAL,
@@ -398,6 +409,7 @@ public final class StorageServer implements AutoCloseable {
                         store -> {
                             Path directory = devices.directory(store);
                             sizes.add(store.device(), store::countSpace);
+                            store.compress(compressed);
                             serverMetrics.add(
                                     scrub(
                                             config.scrub(),

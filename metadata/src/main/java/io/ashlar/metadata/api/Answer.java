@@ -788,4 +788,16 @@ public sealed interface Answer {
             volumes = List.copyOf(volumes);
         }
     }
+
+    /**
+     * The compressed volumes among those in a query. {@code changes} differs once any volume's
+     * setting has changed.
+     */
+    @Internal
+    record CompressedVolumes(long changes, List<VolumeId> volumes) implements Answer {
+        /** Copies the list. */
+        public CompressedVolumes {
+            volumes = List.copyOf(volumes);
+        }
+    }
 }

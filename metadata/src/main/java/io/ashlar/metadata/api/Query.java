@@ -517,4 +517,15 @@ public sealed interface Query {
             volumes = List.copyOf(volumes);
         }
     }
+
+    /**
+     * Asks which of some volumes are compressed. The answer is {@link Answer.CompressedVolumes}.
+     */
+    @Internal
+    record ShowCompression(List<VolumeId> volumes) implements Query {
+        /** Copies the list. */
+        public ShowCompression {
+            volumes = List.copyOf(volumes);
+        }
+    }
 }

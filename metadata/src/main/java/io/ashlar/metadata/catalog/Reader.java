@@ -26,6 +26,7 @@ import io.ashlar.metadata.catalog.query.SnapshotSearch;
 import io.ashlar.metadata.catalog.query.SubsystemLists;
 import io.ashlar.metadata.catalog.query.UsageLists;
 import io.ashlar.metadata.catalog.query.VolumeLists;
+import io.ashlar.metadata.catalog.rules.CompressionRule;
 import io.ashlar.metadata.catalog.rules.CopyBudgetRule;
 import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.catalog.rules.HoldRule;
@@ -89,6 +90,7 @@ public final class Reader {
                             .<Answer>map(Answer.Volume::new)
                             .orElseGet(() -> notFound("no volume with id " + q.volume()));
             case Query.ListSnapshots q -> SnapshotLists.answer(tables, q);
+            case Query.ShowCompression q -> CompressionRule.answer(tables, q);
             case Query.FindSnapshots q -> SnapshotSearch.answer(tables, q);
             case Query.ListSubsystems q -> SubsystemLists.answer(tables, q);
             case Query.ListPublished q -> SubsystemLists.answer(tables, q);

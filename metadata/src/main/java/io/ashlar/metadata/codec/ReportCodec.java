@@ -94,7 +94,10 @@ final class ReportCodec {
     }
 
     private static Requests.ServerLoad encode(ServerLoad load) {
-        Requests.ServerLoad.Builder p = Requests.ServerLoad.newBuilder().setCopying(load.copying());
+        Requests.ServerLoad.Builder p =
+                Requests.ServerLoad.newBuilder()
+                        .setCopying(load.copying())
+                        .setCompressing(load.compressing());
         load.check().map(ReportCodec::encode).ifPresent(p::setCheck);
         load.growth()
                 .forEach(one -> p.addGrowth(RecordMapper.encode(one, Warnings.DeviceGrowth.class)));
@@ -164,7 +167,8 @@ final class ReportCodec {
                 p.hasDeviceChecks()
                         ? Optional.of(RecordMapper.decode(p.getDeviceChecks(), DeviceChecks.class))
                         : Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                p.getCompressing());
     }
 
     private static ServerReport.VolumeUse decode(Requests.VolumeUse p) {

@@ -52,6 +52,7 @@ import io.ashlar.metadata.model.SnapshotLabels;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.StoredOperation;
 import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
@@ -76,7 +77,7 @@ public sealed interface Event {
     /**
      * The highest feature level that this version can apply, for events and for {@link Stamped}.
      */
-    int LEVEL = 12;
+    int LEVEL = 13;
 
     // The following constants are released. New code uses Feature.
 
@@ -193,6 +194,9 @@ public sealed interface Event {
 
         @Override
         public int level() {
+            if (VolumeCompression.of(volume.labels()) == VolumeCompression.ZSTD) {
+                return Feature.COMPRESSION.peerLevel();
+            }
             if (volume.blockBytes() != VolumeRow.DEFAULT_BLOCK_BYTES) {
                 return Feature.BLOCK_SIZES.peerLevel();
             }
@@ -833,9 +837,14 @@ public sealed interface Event {
             next = Labels.sorted(next);
         }
 
+        /** Whether the event turns compression on or off. */
+        public boolean changesCompression() {
+            return VolumeCompression.of(expected) != VolumeCompression.of(next);
+        }
+
         @Override
         public int level() {
-            return Feature.LABELS.peerLevel();
+            return (changesCompression() ? Feature.COMPRESSION : Feature.LABELS).peerLevel();
         }
     }
 

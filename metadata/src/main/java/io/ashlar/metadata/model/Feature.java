@@ -78,7 +78,9 @@ public enum Feature {
     /** Changes that depend on a volume's version. */
     CONDITIONS(12, 0),
     /** Labels of snapshots. */
-    SNAPSHOT_LABELS(12, 0);
+    SNAPSHOT_LABELS(12, 0),
+    /** Compressed volumes. */
+    COMPRESSION(13, 8);
 
     private final int peerLevel;
     private final int serverLevel;

@@ -26,6 +26,8 @@ import java.util.function.Consumer;
  * @param deviceChecks which of its mirrors a takeover can use; empty if it runs an earlier version
  * @param paths the connections of NVMe hosts to all servers. It is never sent: the leader adds it
  *     from the servers' path reports
+ * @param compressing whether its used space is about to shrink, because much data is being
+ *     compressed
  */
 @Internal
 public record ServerLoad(
@@ -39,7 +41,8 @@ public record ServerLoad(
         Optional<KnownSizes> sizes,
         List<DeviceGrowth> growth,
         Optional<DeviceChecks> deviceChecks,
-        Optional<KnownPaths> paths) {
+        Optional<KnownPaths> paths,
+        boolean compressing) {
 
     /** The maximum number of mirrors in a report, which bounds the size of a heartbeat. */
     public static final int MAX_MIRRORS = 256;
@@ -90,7 +93,8 @@ public record ServerLoad(
                 Optional.empty(),
                 List.of(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                false);
     }
 
     /** Returns a copy with these latencies. */
@@ -148,6 +152,11 @@ public record ServerLoad(
         return copy(load -> load.paths = Optional.of(next));
     }
 
+    /** Returns a copy with this compression activity. */
+    public ServerLoad withCompressing(boolean next) {
+        return copy(load -> load.compressing = next);
+    }
+
     private ServerLoad copy(Consumer<Draft> change) {
         Draft load = new Draft(this);
         change.accept(load);
@@ -162,7 +171,8 @@ public record ServerLoad(
                 load.sizes,
                 load.growth,
                 load.deviceChecks,
-                load.paths);
+                load.paths,
+                load.compressing);
     }
 
     /** The components that a copy can change. */
@@ -178,6 +188,7 @@ public record ServerLoad(
         List<DeviceGrowth> growth;
         Optional<DeviceChecks> deviceChecks;
         Optional<KnownPaths> paths;
+        boolean compressing;
 
         Draft(ServerLoad load) {
             devices = load.devices;
@@ -191,6 +202,7 @@ public record ServerLoad(
             growth = load.growth;
             deviceChecks = load.deviceChecks;
             paths = load.paths;
+            compressing = load.compressing;
         }
     }
 }

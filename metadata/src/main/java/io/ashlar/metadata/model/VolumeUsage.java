@@ -34,9 +34,10 @@ public record VolumeUsage(
      * @param snapshots the part of {@code used} that only snapshots need
      * @param frees what deleting the volume with its snapshots frees on all mirrors. It excludes
      *     what clones keep, and includes deleted parents that nothing else keeps
+     * @param saved the part of {@code used} that compression saves
      */
     @Internal
-    public record Bytes(long data, long used, long snapshots, long frees) {}
+    public record Bytes(long data, long used, long snapshots, long frees, long saved) {}
 
     /**
      * The space of one snapshot.

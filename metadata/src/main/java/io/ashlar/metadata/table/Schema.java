@@ -474,6 +474,14 @@ public final class Schema {
                     message(SnapshotLabels.class),
                     StorageFormat.PROTECTION_AND_SNAPSHOT_LABELS);
 
+    /** Has one row: how often compression was turned on or off for an existing volume. */
+    public static final TableSpec<String, Long> COMPRESSION_CHANGES =
+            declare(
+                    "compression_changes",
+                    KeyFormat.TEXT,
+                    KeyFormat.NUMBER.layout(),
+                    StorageFormat.ORIGINAL);
+
     private Schema() {}
 
     /** Returns all tables. */

@@ -39,6 +39,7 @@ import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.UnlistedMirror;
+import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeVersion;
@@ -113,6 +114,7 @@ final class PairCommands {
                 new Command.SetLabels(name, Map.of("team", "a"), Set.of(RewriteRow.LABEL)),
                 new Command.SetLabels(name, Map.of(), PairCluster.GOLD.keySet()),
                 new Command.FlattenVolume(id),
+                new Command.SetLabels(name, Map.of(VolumeCompression.LABEL, "zstd"), Set.of()),
                 new Command.SetSchedule(List.of(name), PairCluster.HOURLY, 0, 1),
                 withToken(new Command.RecordRequest(name, "handover")),
                 withToken(new Command.StartOperation(ID, 1, "revert", name, ID)),

@@ -346,7 +346,7 @@ public final class Samples {
                     3,
                     "base@v1",
                     2,
-                    Optional.of(new VolumeUsage.Bytes(4, 18, 6, 0)),
+                    Optional.of(new VolumeUsage.Bytes(4, 18, 6, 0, 0)),
                     List.of(
                             new VolumeUsage.Snapshot(
                                     SNAPSHOT,
@@ -895,7 +895,8 @@ public final class Samples {
                 new Ask.Of(new Query.ListProtectedStores("db")),
                 new Ask.Of(new Query.ReadOlderNews()),
                 new Ask.Of(new Query.FindSnapshots("d", 9, "db@8", 100)),
-                new Ask.Of(new Query.ShowContents(List.of(VOLUME))));
+                new Ask.Of(new Query.ShowContents(List.of(VOLUME))),
+                new Ask.Of(new Query.ShowCompression(List.of(VOLUME))));
     }
 
     static List<Reply> replies() {
@@ -1347,7 +1348,8 @@ public final class Samples {
                         new Answer.TablePart(
                                 List.of(new TableRow.LabelledSnapshot(SNAPSHOT_LABELS)), true)),
                 new Reply.Answered(
-                        new Answer.Contents(List.of(new VolumeContent(VOLUME, "base@s", -1)))));
+                        new Answer.Contents(List.of(new VolumeContent(VOLUME, "base@s", -1)))),
+                new Reply.Answered(new Answer.CompressedVolumes(3, List.of(VOLUME))));
     }
 
     /** Puts one row into every table. */
@@ -1376,6 +1378,7 @@ public final class Samples {
         tables.table(Schema.SELECTORS).put(SELECTOR.id(), SELECTOR);
         tables.table(Schema.SELECTED).put(VOLUME, SELECTED);
         tables.table(Schema.PROTECTED_JOBS).put(77L, 77L);
+        tables.table(Schema.COMPRESSION_CHANGES).put("count", 3L);
         tables.table(Schema.SNAPSHOT_LABELS).put(SNAPSHOT_LABELS.snapshot(), SNAPSHOT_LABELS);
         tables.table(Schema.OLDER_NEWS)
                 .put(0L, new NewsRow(1, 2, NewsKind.SERVER_GONE, "", "a", "", 0, ""));

@@ -10,6 +10,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
+import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.backup.Backup;
@@ -152,10 +153,13 @@ public final class BackupRestore {
                                         "volume '%s' exists: name another with --to, or add --overwrite to replace its content"
                                                 .formatted(name)));
         checkFit(existing.get(), policy.key().isPresent(), blockBytes);
-        if (policy.hasMirrorRules() && !policy.sameMirrorRules(existing.get().policy())) {
+        if ((policy.hasMirrorRules() && !policy.sameMirrorRules(existing.get().policy()))
+                || (labels.containsKey(VolumeCompression.LABEL)
+                        && VolumeCompression.of(labels)
+                                != VolumeCompression.of(existing.get().labels()))) {
             throw new StorageException(
                     ErrorCode.INVALID,
-                    "volume '%s' exists, and a restore does not change its device class, strict zones or minimum number of copies: use 'ashlar volume set'"
+                    "volume '%s' exists, and a restore does not change its compression, device class, strict zones or minimum number of copies: use 'ashlar volume set'"
                             .formatted(name));
         }
         return holding(
@@ -267,6 +271,24 @@ public final class BackupRestore {
                     ErrorCode.INVALID,
                     "volume '%s' was encrypted when it was saved: add --master-key FILE to encrypt the new one"
                             .formatted(backup.volume()));
+        }
+        if (policy.key().isEmpty()
+                && !labels.containsKey(VolumeCompression.LABEL)
+                && VolumeCompression.of(backups.labels(backup)) == VolumeCompression.ZSTD) {
+            try {
+                return create(
+                        name,
+                        sizeBytes,
+                        policy,
+                        blockBytes,
+                        VolumeCompression.addTo(labels, Optional.of("zstd")));
+            } catch (StorageException e) {
+                if (e.code() != ErrorCode.WRONG_VERSION) {
+                    throw e;
+                }
+                warnings.accept(
+                        "volume '%s' will not be compressed: %s".formatted(name, e.getMessage()));
+            }
         }
         return new VolumeCreation(cluster, labels)
                 .create(name, sizeBytes, 0, policy, blockBytes)

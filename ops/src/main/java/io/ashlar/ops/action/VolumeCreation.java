@@ -129,6 +129,7 @@ public final class VolumeCreation {
      * created without a setting is therefore deleted again.
      */
     private VolumeView submit(Command command, List<Setting> settings) {
+        VolumeLabels.requireSupport(metadata, labels);
         if (settings.isEmpty() || !metadata.mayIgnoreSettings()) {
             return metadata.submit(command, Answer.Volume.class).view();
         }

@@ -13,6 +13,7 @@ import io.ashlar.metadata.model.RewriteProgress.Undo;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteRow.End;
 import io.ashlar.metadata.model.RewriteSource;
+import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.RewriteContent.Start;
@@ -335,6 +336,7 @@ public final class VolumeRewrite {
         VolumeRow volume = target.volume();
         boolean unknown =
                 volume.origin().isPresent()
+                        || volume.labels().containsKey(VolumeCompression.LABEL)
                         || (!view.snapshots().isEmpty()
                                 && (view.snapshots().getLast().deleted()
                                         || !view.snapshots().getLast().taken()));

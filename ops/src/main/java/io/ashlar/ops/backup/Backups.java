@@ -17,6 +17,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
@@ -252,6 +253,12 @@ public final class Backups implements AutoCloseable {
      */
     public int blockBytes(Backup backup) {
         return current(backup).extension().blockBytes();
+    }
+
+    /** Returns the labels that the volume had when it was backed up. */
+    @Internal
+    public Map<String, String> labels(Backup backup) {
+        return current(backup).extension().labels();
     }
 
     private Root current(Backup backup) {

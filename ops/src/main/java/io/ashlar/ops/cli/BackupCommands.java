@@ -41,7 +41,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
@@ -242,6 +241,7 @@ final class BackupCommands {
                                     "The number of mirrors of a new volume (default: ${DEFAULT-VALUE}).")
                     int mirrors,
             @Mixin MirrorRuleOptions rules,
+            @Mixin CompressionOption compression,
             @Option(
                             names = "--master-key",
                             paramLabel = "FILE",
@@ -280,7 +280,7 @@ final class BackupCommands {
                                     Optional.of(guards.policy()).filter(_ -> overwrite),
                                     policy,
                                     blockSize,
-                                    Map.of());
+                                    compression.labels());
                 },
                 BackupCommands::damage);
     }

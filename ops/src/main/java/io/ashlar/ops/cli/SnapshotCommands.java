@@ -328,10 +328,11 @@ final class SnapshotCommands {
                                     "The number of copies, each on a different server (default: as many"
                                             + " as the parent volume has).")
                     Optional<Integer> mirrors,
-            @Mixin MirrorRuleOptions rules) {
+            @Mixin MirrorRuleOptions rules,
+            @Mixin CompressionOption compression) {
         VolumePolicy policy = session.volume(of.volume()).volume().policy();
         VolumeView clone =
-                new VolumeCreation(session)
+                new VolumeCreation(session, compression.labels())
                         .createClone(
                                 of,
                                 name,

@@ -105,6 +105,7 @@ final class VolumeCommands {
                                     "The volume's size, for example 2GiB. It must be a multiple of the block size.")
                     ByteSize size,
             @Mixin PolicyOptions policy,
+            @Mixin CompressionOption compression,
             @Option(
                             names = "--extent-size",
                             defaultValue = "0",
@@ -130,7 +131,7 @@ final class VolumeCommands {
         Optional<WrappedKey> key = VolumeCreation.newKey(masterKey);
         VolumePolicy wanted = policy.of(PolicyChange.DEFAULT).withKey(key);
         VolumeView created =
-                new VolumeCreation(session)
+                new VolumeCreation(session, compression.labels())
                         .create(name, size.bytes(), extentSize.bytes(), wanted, blockBytes);
         if (!created.volume().policy().equals(wanted)) {
             throw new StorageException(
@@ -154,7 +155,8 @@ final class VolumeCommands {
                             paramLabel = "SIZE",
                             description = "The clone's size, if it is to be larger.")
                     ByteSize size,
-            @Mixin PolicyOptions policy) {
+            @Mixin PolicyOptions policy,
+            @Mixin CompressionOption compression) {
         VolumePolicy wanted = policy.of(session.volume(source).volume().policy());
         VolumeView clone =
                 session.withClient(metadata ->
@@ -162,7 +164,9 @@ final class VolumeCommands {
                                 .run(
                                         UUID.randomUUID(),
                                         snapshot ->
-                                                new VolumeCreation(MetadataRequests.over(metadata))
+                                                new VolumeCreation(
+                                                                MetadataRequests.over(metadata),
+                                                                compression.labels())
                                                         .createClone(
                                                                 snapshot,
                                                                 name,
@@ -370,7 +374,7 @@ final class VolumeCommands {
     @Command(
             name = "set",
             description = {
-                "Changes a volume's number of mirrors, placement rules or I/O limits without "
+                "Changes a volume's number of mirrors, placement rules, compression or I/O limits without "
                         + "disrupting its clients.",
                 "Settings that are not given stay unchanged. Mirrors are added, moved or "
                         + "removed in the background."
@@ -378,14 +382,26 @@ final class VolumeCommands {
     void set(
             @Mixin IfMatchOption condition,
             @Parameters(paramLabel = "NAME") String name,
-            @Mixin PolicyOptions policy) {
+            @Mixin PolicyOptions policy,
+            @Mixin CompressionOption compression) {
         session.print(
-                session.withClient(metadata ->
-                        VolumeReport.of(
-                                new VolumePolicyChange(
-                                                MetadataRequests.over(condition.on(metadata, name)),
-                                                name)
-                                        .run(policy::of))));
+                session.withClient(metadata -> {
+                    MetadataClient client = condition.on(metadata, name);
+                    if (compression.setting.isPresent()) {
+                        // An invalid policy must fail before the first change.
+                        VolumePolicy _ =
+                                policy.of(
+                                        MetadataRequests.over(metadata)
+                                                .volume(name)
+                                                .volume()
+                                                .policy());
+                        new VolumeLabels(client).compress(name, compression.setting.get());
+                        client = metadata;
+                    }
+                    return VolumeReport.of(
+                            new VolumePolicyChange(MetadataRequests.over(client), name)
+                                    .run(policy::of));
+                }));
     }
 
     @Command(

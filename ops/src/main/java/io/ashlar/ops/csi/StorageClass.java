@@ -1,11 +1,14 @@
 package io.ashlar.ops.csi;
 
 import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.DeviceClass;
+import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -24,9 +27,18 @@ final class StorageClass {
     private static final String STRICT_ZONES = "strictZones";
     private static final String IOPS = "iops";
     private static final String BANDWIDTH = "bandwidth";
+    private static final String COMPRESSION = "compression";
     private static final String ENCRYPTED = "encrypted";
     private static final Set<String> MUTABLE =
-            Set.of(MIRRORS, MIN_IN_SYNC, MIN_COPIES, DEVICE_CLASS, STRICT_ZONES, IOPS, BANDWIDTH);
+            Set.of(
+                    MIRRORS,
+                    MIN_IN_SYNC,
+                    MIN_COPIES,
+                    DEVICE_CLASS,
+                    STRICT_ZONES,
+                    IOPS,
+                    BANDWIDTH,
+                    COMPRESSION);
     private static final Set<String> PARAMETERS =
             Stream.of(MUTABLE, Set.of(ENCRYPTED), ClassSchedules.PARAMETERS)
                     .flatMap(Set::stream)
@@ -45,7 +57,23 @@ final class StorageClass {
         checkMutable(mutable);
         Map<String, String> all = new HashMap<>(parameters);
         all.putAll(mutable);
+        if (encrypted(parameters)
+                && VolumeCompression.of(labels(parameters, mutable)) == VolumeCompression.ZSTD) {
+            throw Requests.invalid("parameters: an encrypted volume cannot be compressed");
+        }
         return apply(DEFAULT, all);
+    }
+
+    /** Returns the settings that a volume stores as labels. */
+    static Map<String, String> labels(Map<String, String> parameters, Map<String, String> mutable) {
+        try {
+            return VolumeCompression.addTo(
+                    Map.of(),
+                    Optional.ofNullable(
+                            mutable.getOrDefault(COMPRESSION, parameters.get(COMPRESSION))));
+        } catch (StorageException e) {
+            throw Requests.invalid("parameters: " + e.getMessage());
+        }
     }
 
     static boolean encrypted(Map<String, String> parameters) {
@@ -67,6 +95,7 @@ final class StorageClass {
     }
 
     private static VolumePolicy apply(VolumePolicy old, Map<String, String> parameters) {
+        Map<String, String> _ = labels(parameters, Map.of());
         try {
             return new VolumePolicy(
                     value(parameters, MIRRORS, Integer::valueOf, old.mirrors()),

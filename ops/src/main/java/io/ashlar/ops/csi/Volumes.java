@@ -17,6 +17,7 @@ import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.FreeCapacity;
 import io.ashlar.ops.action.MetadataRequests;
 import io.ashlar.ops.action.VolumeCreation;
+import io.ashlar.ops.action.VolumeLabels;
 import io.ashlar.ops.action.VolumePolicyChange;
 import io.ashlar.ops.csi.message.Capability;
 import io.ashlar.ops.csi.message.ControllerCalls;
@@ -36,6 +37,7 @@ import io.ashlar.ops.csi.message.Volume.Source;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -96,6 +98,7 @@ final class Volumes {
                     VolumeView made =
                             found.map(existing -> compatible(existing, wanted, policy))
                                     .orElseGet(() -> makeOnce(name, wanted, uses, policy));
+                    label(name, StorageClass.labels(wanted.parameters(), wanted.mutable()));
                     prepared.completion().run();
                     return new Created(
                             Optional.of(
@@ -106,6 +109,13 @@ final class Volumes {
                                             wanted.source(),
                                             usedFrom)));
                 });
+    }
+
+    private void label(String name, Map<String, String> labels) {
+        if (!labels.isEmpty()) {
+            cluster.access()
+                    .withClient(metadata -> new VolumeLabels(metadata).run(name, labels, Set.of()));
+        }
     }
 
     private VolumeView makeOnce(
@@ -296,6 +306,7 @@ final class Volumes {
                                             .run(policy ->
                                                     StorageClass.modified(
                                                             policy, wanted.mutable())));
+                    label(name, StorageClass.labels(Map.of(), wanted.mutable()));
                     return new Done();
                 });
     }

@@ -8,6 +8,7 @@ import io.ashlar.metadata.model.ClassUsage;
 import io.ashlar.metadata.model.PrefixUsage;
 import io.ashlar.metadata.model.VolumeUsage;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -112,7 +113,9 @@ public record SpaceReport(
             @JsonPropertyDescription("The part of `usedBytes` that only snapshots need.")
                     Optional<Long> snapshotBytes,
             @JsonPropertyDescription("What deleting it with its snapshots frees on all mirrors.")
-                    Optional<Long> freesBytes) {
+                    Optional<Long> freesBytes,
+            @JsonPropertyDescription("The part of `usedBytes` that compression saves.")
+                    Optional<Long> savedBytes) {
 
         /** Converts the leader's figures. */
         public static SpaceUser of(VolumeUsage usage) {
@@ -127,7 +130,8 @@ public record SpaceReport(
                     bytes.map(VolumeUsage.Bytes::data),
                     bytes.map(VolumeUsage.Bytes::used),
                     bytes.map(VolumeUsage.Bytes::snapshots),
-                    bytes.map(VolumeUsage.Bytes::frees));
+                    bytes.map(VolumeUsage.Bytes::frees),
+                    bytes.map(VolumeUsage.Bytes::saved));
         }
 
         /** Returns a copy without the parent's name, unless the reader may see it. */
@@ -142,7 +146,8 @@ public record SpaceReport(
                     dataBytes,
                     usedBytes,
                     snapshotBytes,
-                    freesBytes);
+                    freesBytes,
+                    savedBytes);
         }
     }
 
@@ -189,6 +194,7 @@ public record SpaceReport(
                 + prefixTable()
                 + "\n\n"
                 + volumeTable()
+                + compression(volumes)
                 + next.map(cursor -> "\n\nmore volumes follow: add --after " + cursor).orElse("");
     }
 
@@ -264,5 +270,23 @@ public record SpaceReport(
                     row.parent.orElse(""));
         }
         return table;
+    }
+
+    /** Returns a paragraph on those volumes that have compressed blocks, if any has. */
+    static String compression(List<SpaceUser> volumes) {
+        List<SpaceUser> compressed =
+                volumes.stream().filter(row -> row.savedBytes.orElse(0L) > 0).toList();
+        TextTable table = new TextTable("COMPRESSED", "USED", "ON DEVICES", "SAVED", "RATIO");
+        for (SpaceUser row : compressed) {
+            long used = row.usedBytes.orElseThrow();
+            long stored = used - row.savedBytes.orElseThrow();
+            table.row(
+                    row.name,
+                    new ByteSize(used),
+                    new ByteSize(stored),
+                    size(row.savedBytes),
+                    stored == 0 ? "" : String.format(Locale.ROOT, "%.2f", (double) used / stored));
+        }
+        return compressed.isEmpty() ? "" : "\n\n" + table;
     }
 }

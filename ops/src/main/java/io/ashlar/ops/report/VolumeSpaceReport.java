@@ -49,6 +49,6 @@ public record VolumeSpaceReport(
                     "",
                     SpaceReport.size(row.freesBytes()));
         }
-        return table.toString();
+        return table + SpaceReport.compression(List.of(volume));
     }
 }

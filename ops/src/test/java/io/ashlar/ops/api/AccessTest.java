@@ -99,6 +99,7 @@ class AccessTest {
             streamEvents pvPVA
             listJobs pvPVA
             getJob pvPVA
+            setCompression PVA {'compression':'off'}
             getPublication pvPVA
             getBackup pvPVA
             getSnapshotSchedule pvPVA
@@ -237,7 +238,7 @@ class AccessTest {
                         .filter(probe -> probe.allowed.contains("P"))
                         .filter(probe -> !probe.on("x").equals(probe.on("y")))
                         .toList();
-        assertEquals(36, naming.size());
+        assertEquals(37, naming.size());
         for (Probe probe : naming) {
             ApiClient.Reply reply = tenant.send(probe.on("b-secret"));
             reply.expectProblem(403, "DENIED", "start with 'a-'");

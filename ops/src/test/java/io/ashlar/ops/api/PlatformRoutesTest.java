@@ -210,4 +210,18 @@ class PlatformRoutesTest {
                 tenant.send("GET " + DISK + "/publications/a%2Fb").expect(200));
         tenant.send("GET " + DISK + "/publications/other").expect(404);
     }
+
+    @Test
+    void compressionIsSetInheritedAndOverridden() {
+        tenant.send("PUT " + DISK + "/compression {'compression':'lz4'}")
+                .expectProblem(400, "INVALID", "zstd or off");
+        ifUnchanged().send("PUT " + DISK + "/compression {'compression':'ZSTD'}").expect(200);
+        tenant.send("POST " + DISK + "/snapshots/s/clone {'name':'a-2'}").expect(201);
+        tenant.send("POST " + DISK + "/snapshots/s/clone {'name':'a-3','compression':'off'}")
+                .expect(201);
+        tenant.send("POST /v1/volumes {'name':'a-4','size':4096,'compression':'zstd'}").expect(201);
+        assertEquals(
+                List.of("zstd", "zstd", "off", "zstd"),
+                tenant.list("/v1/volumes?limit=9", "compression"));
+    }
 }

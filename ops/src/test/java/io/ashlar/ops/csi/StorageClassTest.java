@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.metadata.model.DeviceClass;
+import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
 import java.time.Duration;
@@ -87,5 +88,16 @@ class StorageClassTest {
                                                         .getMessage())
                                         .contains(name),
                                 name));
+    }
+
+    @Test
+    void compressionIsALabelAndExcludesEncryption() {
+        assertEquals(
+                Map.of(VolumeCompression.LABEL, "zstd"),
+                StorageClass.labels(Map.of("compression", "off"), Map.of("compression", "ZSTD")));
+        assertThrows(CallFailure.class, () -> policy(Map.of("compression", "lz4")));
+        assertThrows(
+                CallFailure.class,
+                () -> policy(Map.of("compression", "zstd", "encrypted", "true")));
     }
 }

@@ -382,7 +382,8 @@ class SpaceModelTest {
             long used = MIRRORS * bytes(_ -> true, own);
             assertEquals(
                     Optional.of(
-                            new VolumeUsage.Bytes(data, used, used - MIRRORS * data, frees(own))),
+                            new VolumeUsage.Bytes(
+                                    data, used, used - MIRRORS * data, frees(own), 0)),
                     listed.bytes(),
                     listed::name);
             VolumeUsage shown =

@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog.apply;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.rules.CompressionRule;
 import io.ashlar.metadata.catalog.rules.QuotaRule;
 import io.ashlar.metadata.catalog.rules.RenameRule;
 import io.ashlar.metadata.catalog.rules.Views;
@@ -44,7 +45,12 @@ final class NamingChanges {
         return tables.volumes()
                 .get(e.volume())
                 .filter(v -> !v.deleted() && v.labels().equals(e.expected()))
-                .map(v -> put(tables, v.withLabels(e.next())))
+                .map(v -> {
+                    if (e.changesCompression()) {
+                        CompressionRule.changed(tables);
+                    }
+                    return put(tables, v.withLabels(e.next()));
+                })
                 .orElseGet(() ->
                         new Stale("volume " + e.volume() + " is gone, or was labelled meanwhile"));
     }

@@ -190,6 +190,9 @@ final class ClusterModel {
                         "server '%s' runs an earlier version, or has not reported yet"
                                 .formatted(server.id()));
             }
+            if (server.state() == ServerState.ALIVE && report.load().compressing()) {
+                return Optional.of("server '%s' is compressing data".formatted(server.id()));
+            }
         }
         return Optional.empty();
     }

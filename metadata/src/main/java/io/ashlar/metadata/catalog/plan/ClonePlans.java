@@ -6,6 +6,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Decision.Answered;
 import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.rules.CompressionRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
@@ -13,9 +14,12 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Validates the commands that create a clone or detach it from its parent snapshot, and turns them
@@ -61,6 +65,10 @@ final class ClonePlans {
                             .formatted(c.volume(), c.snapshot(), MAX_GENERATIONS));
         }
         Origin origin = new Origin(parent.id(), snapshot.id(), generation);
+        Map<String, String> labels = new TreeMap<>(c.labels());
+        if (CompressionRule.compresses(parent)) {
+            labels.putIfAbsent(VolumeCompression.LABEL, VolumeCompression.ZSTD.toString());
+        }
         return VolumePlans.create(
                 tables,
                 leader,
@@ -73,7 +81,7 @@ final class ClonePlans {
                         // without re-encryption.
                         c.policy().withKey(parent.policy().key()),
                         parent.blockBytes(),
-                        c.labels()),
+                        labels),
                 Optional.of(origin));
     }
 

@@ -133,7 +133,7 @@ public final class CommandPlanner {
             case Command.DrainDevice c -> MovePlans.drain(tables, leader, c);
             case Command.RenameVolume c -> NamingPlans.rename(tables, leader, c);
             case Command.LabelSnapshot c -> NamingPlans.label(tables, c);
-            case Command.SetLabels c -> NamingPlans.label(tables, c);
+            case Command.SetLabels c -> NamingPlans.label(tables, leader, c);
             case Command.CreateToken c -> TokenPlans.create(tables, leader, c, StorageQuota.NONE);
             case Command.CreateLimitedToken c ->
                     TokenPlans.create(tables, leader, c.token(), c.storage());

@@ -19,6 +19,8 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotLabels;
+import io.ashlar.metadata.model.VolumeCompression;
+import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Map;
@@ -107,9 +109,14 @@ final class NamingPlans {
         }
     }
 
-    static Decision label(TablesView tables, Command.SetLabels c) {
+    static Decision label(TablesView tables, LeaderView leader, Command.SetLabels c) {
         VolumeRow volume = Views.named(tables, c.volume());
         Map<String, String> next = checkedLabels(volume.labels(), c);
+        checkCompression(tables, leader, c.set(), volume.policy());
+        if (volume.labels().containsKey(VolumeCompression.LABEL)) {
+            // The label also shows that some blocks may still be compressed.
+            next.putIfAbsent(VolumeCompression.LABEL, VolumeCompression.OFF.toString());
+        }
         return next.equals(volume.labels())
                 ? unchanged(tables, volume.id())
                 : new Proposed(new Event.VolumeLabelled(volume.id(), volume.labels(), next));
@@ -157,6 +164,28 @@ final class NamingPlans {
                     ErrorCode.INVALID, "the label '" + RewriteRow.LABEL + "' is reserved");
         }
         checkLimits(labels);
+    }
+
+    /** Checks the setting for compression, if these labels have one. */
+    static void checkCompression(
+            TablesView tables, LeaderView leader, Map<String, String> labels, VolumePolicy policy) {
+        VolumeCompression wanted = VolumeCompression.of(labels);
+        if (!labels.getOrDefault(VolumeCompression.LABEL, wanted.toString())
+                .equals(wanted.toString())) {
+            throw new Refusal(
+                    ErrorCode.INVALID,
+                    "the label '" + VolumeCompression.LABEL + "' must be zstd or off");
+        }
+        if (wanted == VolumeCompression.OFF) {
+            return;
+        }
+        if (policy.key().isPresent()) {
+            throw new Refusal(
+                    ErrorCode.INVALID,
+                    "an encrypted volume cannot be compressed, because devices store only its ciphertext: to have both, put the devices on dm-crypt");
+        }
+
+        SnapshotPlans.checkServers(tables, leader.reports(), Feature.COMPRESSION, "compression");
     }
 
     private static void checkLimits(Map<String, String> labels) {

@@ -70,6 +70,7 @@ final class VolumePlans {
         checkName("volume", c.name());
         checkUnused(tables, c.name());
         NamingPlans.checkLabels(c.labels());
+        NamingPlans.checkCompression(tables, leader, c.labels(), c.policy());
         if (c.policy().key().isPresent()) {
             SnapshotPlans.checkServers(
                     tables, leader.reports(), Feature.ENCRYPTION, "encrypted volumes");

@@ -214,7 +214,8 @@ public final class UsageLists {
                                         volume.data(current, _ -> false),
                                         volume.used(),
                                         volume.used() - volume.used(current, _ -> false),
-                                        frees)),
+                                        frees,
+                                        volume.saved())),
                 listed.stream()
                         .map(snapshot ->
                                 new VolumeUsage.Snapshot(

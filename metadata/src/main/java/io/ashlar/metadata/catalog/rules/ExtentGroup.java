@@ -45,6 +45,7 @@ final class ExtentGroup {
                     groups.computeIfAbsent(
                             new Key(copies, space.snapshots(), included),
                             key -> new ExtentGroup(key, snapshots, index));
+            group.saved += copies * space.savedBytes();
             for (MirrorSpace.Span span : space.spans()) {
                 group.add(span);
             }
@@ -58,6 +59,7 @@ final class ExtentGroup {
     }
 
     private final int copies;
+    private long saved;
 
     /** The position of the current content, which follows those of the reported snapshots. */
     private final int currentPosition;
@@ -106,6 +108,11 @@ final class ExtentGroup {
                 row[first] += row[first - 1];
             }
         }
+    }
+
+    /** Returns what compression saves on all counted mirrors. */
+    long saved() {
+        return saved;
     }
 
     int copies() {

@@ -45,11 +45,20 @@ final class ReportedSizes {
      * snapshots keep; 0 if none of its servers has reported.
      */
     long ofCopy(ExtentRow row) {
-        return row.inSync().stream()
-                .flatMap(mirror -> Optional.ofNullable(listed.get(mirror)).stream())
-                .max(Long::compare)
-                .or(() -> counted.of(row).map(MirrorSpace::bytes))
-                .orElseGet(() -> estimate(row));
+        Optional<MirrorSpace> space = counted.of(row);
+        long saved = space.map(MirrorSpace::savedBytes).orElse(0L);
+        long stored =
+                row.inSync().stream()
+                        .flatMap(mirror -> Optional.ofNullable(listed.get(mirror)).stream())
+                        .max(Long::compare)
+                        .or(() -> space.map(known -> known.bytes() - saved))
+                        .orElseGet(() -> estimate(row));
+        // After compression was turned off, a new copy stays plain.
+        return saved == 0
+                        || CompressionRule.compresses(
+                                tables.volumes().get(row.volume()).orElseThrow())
+                ? stored
+                : stored + saved;
     }
 
     private long estimate(ExtentRow row) {

@@ -63,6 +63,11 @@ public final class VolumeSpace {
         return used;
     }
 
+    /** Returns the part of {@link #used()} that compression saves. */
+    public long saved() {
+        return Math.min(used, extents.stream().mapToLong(ExtentGroup::saved).sum());
+    }
+
     /**
      * Returns what the mirrors would store for only these snapshots, and the current content if
      * {@code current}.

@@ -11,6 +11,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.RequestKey;
+import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.Arguments;
@@ -65,6 +66,8 @@ final class SnapshotRoutes {
             @JsonPropertyDescription("At least the snapshot's size, which is the default.")
                     Optional<Long> size,
             Optional<Policy> policy,
+            @JsonPropertyDescription("`zstd` or `off`. By default, the parent's setting.")
+                    Optional<String> compression,
             Optional<Map<String, String>> labels) {}
 
     private final JobRunner jobs;
@@ -254,7 +257,9 @@ final class SnapshotRoutes {
                         .flatMap(Policy::mirrors)
                         .map(count -> Arguments.checked(() -> parent.withMirrors(count)))
                         .orElse(parent);
-        return new VolumeCreation(call.cluster(), call.labels(wanted.labels))
+        return new VolumeCreation(
+                        call.cluster(),
+                        VolumeCompression.addTo(call.labels(wanted.labels), wanted.compression))
                 .createClone(
                         snapshot,
                         name,

@@ -6,6 +6,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeContent;
 import io.ashlar.metadata.model.VolumeHealth;
@@ -34,6 +35,7 @@ record Volume(
         Map<String, String> labels,
         Policy policy,
         boolean encrypted,
+        @JsonPropertyDescription("`zstd` or `off`.") String compression,
         @JsonPropertyDescription("Whether it still shares blocks with a parent snapshot.")
                 boolean dependent,
         @JsonPropertyDescription("The server that holds its lease, if it is in use.")
@@ -94,6 +96,7 @@ record Volume(
                 row.labels(),
                 Policy.of(row.policy()),
                 row.policy().key().isPresent(),
+                VolumeCompression.of(row.labels()).toString(),
                 row.origin().isPresent(),
                 row.lease().holder().map(holder -> holder.server().name()),
                 health.map(known ->

@@ -13,6 +13,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumeSelection;
+import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeState;
@@ -69,6 +70,8 @@ final class VolumeRoutes {
             @JsonPropertyDescription("The unit of placement. The default is 16 GiB.")
                     Optional<Long> extentSize,
             Optional<Boolean> encrypted,
+            @JsonPropertyDescription("`zstd` or `off`. An encrypted volume cannot be compressed.")
+                    Optional<String> compression,
             Optional<Policy> policy,
             Optional<Map<String, String>> labels) {}
 
@@ -76,6 +79,8 @@ final class VolumeRoutes {
             @JsonPropertyDescription("The new total size.") long size,
             @JsonPropertyDescription("Also makes NBD clients reconnect, so that they see it.")
                     Optional<Boolean> reconnect) {}
+
+    record NewCompression(@JsonPropertyDescription("`zstd` or `off`.") String compression) {}
 
     record NewName(
             @TextForm(name = true) String name,
@@ -151,6 +156,21 @@ final class VolumeRoutes {
                                 CHANGE_VOLUMES,
                                 "Adds, replaces or removes labels.")
                         .answers(200, LabelChange.class, Volume.class, VolumeRoutes::changeLabels),
+                Route.of(
+                                "PUT /v1/volumes/{volume}/compression",
+                                "setCompression",
+                                CHANGE_VOLUMES,
+                                "Turns a volume's compression on or off.")
+                        .answers(
+                                200,
+                                NewCompression.class,
+                                Volume.class,
+                                (call, wanted) ->
+                                        Volume.of(
+                                                new VolumeLabels(call.cluster())
+                                                        .compress(
+                                                                call.volume(),
+                                                                wanted.compression))),
                 Route.of(
                                 "POST /v1/volumes/{volume}/grow",
                                 "growVolume",
@@ -241,7 +261,10 @@ final class VolumeRoutes {
                 Policy.ofNewVolume(wanted.policy)
                         .withKey(settings.newKey(wanted.encrypted.orElse(false)));
         return Volume.of(
-                new VolumeCreation(call.cluster(), call.labels(wanted.labels))
+                new VolumeCreation(
+                                call.cluster(),
+                                VolumeCompression.addTo(
+                                        call.labels(wanted.labels), wanted.compression))
                         .create(
                                 name,
                                 wanted.size,

@@ -59,6 +59,7 @@ public final class Compressor {
     private int nextPage;
     private boolean awaitsMaps;
     private boolean mapsRead;
+    private boolean gained;
     private boolean awaitsSpace;
     private int pausedSeconds;
     private boolean stopped;
@@ -102,7 +103,8 @@ public final class Compressor {
 
     /** Called once a second. */
     public void tick() {
-        catchingUp = !pass.isEmpty() && pace.catchesUp() && pausedSeconds == 0;
+        catchingUp = !pass.isEmpty() && pace.catchesUp() && gained;
+        gained = false;
         pace.tick();
         pausedSeconds = Math.max(0, pausedSeconds - 1);
         beginPass();
@@ -120,7 +122,8 @@ public final class Compressor {
     /** Called after a request has appended a record with this much block data. */
     public void appended(MirrorState mirror, RecordType type, int bytes) {
         pace.written(bytes);
-        if (bytes > 0 && isWanted(mirror)) {
+        // The start of a resync asks too, so that the answer is there when its data arrives.
+        if (isWanted(mirror) && bytes > 0) {
             pace.arrived(bytes, type == RecordType.COPY, space.fill());
             if (pace.throttles()) {
                 beginPass();
@@ -230,6 +233,7 @@ public final class Compressor {
         } else if (fits && space.admits(RecordType.COPY, 0)) {
             long stored = ended.append(tail, appender);
             pace.compressed(ended.plainBytes(), stored);
+            gained |= stored < ended.plainBytes();
             return stored;
         } else {
             pausedSeconds = 1;

@@ -1,0 +1,54 @@
+package io.ashlar.metadata.model;
+
+import io.ashlar.common.api.Internal;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Whether devices compress a volume's blocks. The setting is a label, so exports, backups and ETags
+ * include it.
+ */
+@Internal
+public enum VolumeCompression {
+    /** New blocks stay plain. Those that were compressed stay so until they are overwritten. */
+    OFF,
+    /** Blocks are compressed in the background. */
+    ZSTD;
+
+    /** The key of the label. */
+    public static final String LABEL = "ashlar.io/compression";
+
+    /** Returns the setting in these labels. */
+    public static VolumeCompression of(Map<String, String> labels) {
+        return ZSTD.toString().equals(labels.get(LABEL)) ? ZSTD : OFF;
+    }
+
+    /** Parses a setting in any letter case, or throws {@code INVALID}. */
+    public static VolumeCompression parse(String text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "zstd", "on", "true" -> ZSTD;
+            case "off", "none", "false" -> OFF;
+            default ->
+                    throw new StorageException(
+                            ErrorCode.INVALID,
+                            "compression must be zstd or off, not '%s'"
+                                    .formatted(Utf8.oneLine(text, 40)));
+        };
+    }
+
+    /** Returns the labels with a setting, if one is given. */
+    public static Map<String, String> addTo(Map<String, String> labels, Optional<String> setting) {
+        Map<String, String> all = new TreeMap<>(labels);
+        setting.ifPresent(text -> all.put(LABEL, parse(text).toString()));
+        return all;
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,80 @@
+package io.ashlar.metadata.catalog;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.crypt.MasterId;
+import io.ashlar.common.crypt.WrappedKey;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.VolumeCompression;
+import io.ashlar.metadata.model.VolumePolicy;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+class CompressionSettingTest {
+    private final ApiCluster cluster = new ApiCluster();
+    private final VolumeId db = cluster.make("db");
+
+    private static Command set(String value) {
+        return new Command.SetLabels("db", Map.of(VolumeCompression.LABEL, value), Set.of());
+    }
+
+    @Test
+    void aCloneInheritsTheSettingAndServersSeeEachChange() {
+        cluster.accepted(set("zstd"));
+        cluster.snapshot(db);
+        VolumeId clone =
+                Cluster.view(
+                                cluster.accepted(
+                                        new Command.CloneSnapshot(
+                                                UUID.randomUUID(),
+                                                "db",
+                                                "s",
+                                                "clone",
+                                                0,
+                                                new VolumePolicy(3, 1))))
+                        .volume()
+                        .id();
+        Query query = new Query.ShowCompression(List.of(db, clone, new VolumeId(99)));
+        assertEquals(
+                new Answer.CompressedVolumes(1, List.of(db, clone)), cluster.catalog.ask(query));
+
+        cluster.accepted(new Command.SetLabels("db", Map.of(), Set.of(VolumeCompression.LABEL)));
+        assertEquals(new Answer.CompressedVolumes(2, List.of(clone)), cluster.catalog.ask(query));
+        assertEquals(Map.of(VolumeCompression.LABEL, "off"), cluster.row(db).labels());
+    }
+
+    @Test
+    void refusesUnknownValuesAndOlderServers() {
+        cluster.refused(ErrorCode.INVALID, set("lz4"));
+        cluster.catalog.ask(
+                new Query.Heartbeat(Cluster.server(2), 1, Cluster.ABLE.withAbilities(7)));
+        assertTrue(
+                cluster.refused(ErrorCode.WRONG_VERSION, set("zstd"))
+                        .contains("without compression"));
+        cluster.accepted(set("off"));
+    }
+
+    @Test
+    void refusesAnEncryptedVolume() {
+        WrappedKey key =
+                new WrappedKey(new UUID(1, 2), MasterId.parse("k:0123456789abcdef"), "c2VhbGVk");
+        Command create =
+                new Command.CreateVolume(
+                                UUID.randomUUID(),
+                                "secret",
+                                1 << 20,
+                                0,
+                                new VolumePolicy(3, 1).withKey(Optional.of(key)))
+                        .withLabels(Map.of(VolumeCompression.LABEL, "zstd"));
+        assertTrue(cluster.refused(ErrorCode.INVALID, create).contains("dm-crypt"));
+    }
+}
