@@ -7,7 +7,8 @@ MIB = 1 << 20
 LONGEST = 8 * MIB
 
 _PRIME, _STRIDE = 16777213, 7368787
-_POOL = random.Random(0).randbytes(_PRIME)
+# With four random bits in each byte, a block compresses to about half.
+_POOL = random.Random(0).randbytes(_PRIME).translate(b"0123456789abcdef" * 16)
 _POOL += _POOL[:LONGEST]
 
 

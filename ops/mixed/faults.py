@@ -29,6 +29,16 @@ def kill_servers(s: Step) -> None:
 
 
 @step
+def grow_device(s: Step) -> None:
+    """The device grows after a crash, before it has been recovered."""
+    with s.load():
+        server, = _choose(s, SERVERS, 1)
+        s.world.cluster.kill([server])
+        s.world.commands.report("device", "grow", s.world.cluster.device(server),
+                                "--size", DEVICE_BYTES + 16 * MIB)
+
+
+@step
 def kill_peers(s: Step) -> None:
     with s.load():
         s.world.cluster.kill(_choose(s, PEERS, 1, 2, 3))

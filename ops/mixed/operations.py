@@ -8,6 +8,7 @@ import dataclasses
 import pathlib
 import re
 import shutil
+import zlib
 from collections.abc import Callable
 from typing import TypeVar
 
@@ -67,11 +68,13 @@ def create_with(task: Task, size: int, extent: int, mirrors: int, encrypted: boo
                 name: str | None = None) -> Volume:
     """Creates an empty volume."""
     name = name or task.name("v")
+    compression = "off" if encrypted or zlib.crc32(name.encode()) % 3 == 0 else "zstd"
     task.command("volume", "create", name, "--size", size, "--extent-size", extent,
+                 "--compression", compression,
                  "--mirrors", mirrors, *key_options(task, encrypted), done_if="ALREADY_EXISTS",
                  api=Request("POST", "/v1/volumes", {
                      "name": name, "size": size, "extentSize": extent, "encrypted": encrypted,
-                     "policy": {"mirrors": mirrors}}))
+                     "compression": compression, "policy": {"mirrors": mirrors}}))
     return task.add(name, Image(size), encrypted)
 
 

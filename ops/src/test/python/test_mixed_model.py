@@ -6,6 +6,7 @@ import random
 import struct
 import sys
 import unittest
+import zlib
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3]))
 
@@ -165,20 +166,21 @@ class DiffTest(unittest.TestCase):
 class DamageTest(unittest.TestCase):
     BLOCKS = [content(tag, range(BLOCK // SECTOR)) for tag in range(1, 65)]
 
-    def damaged(self, record_type, body_length, block_class):
+    def damaged(self, record_type, entry, block_class):
         """Returns the blocks that are damaged in a log of one record."""
-        head = struct.pack("<4sBB6xI60xI24x", b"ASHR", 1, record_type, body_length,
-                           len(self.BLOCKS) * BLOCK) + bytes(-(-body_length // 8) * 8)
+        body = b"".join(entry(zlib.crc32(block)) for block in self.BLOCKS)
+        head = struct.pack("<4sBB6xI88x", b"ASHR", 1, record_type, len(body)) + body
         log = bytearray(head + b"".join(self.BLOCKS))
         damage(log, block_class)
         self.assertEqual(head, log[:len(head)])
         return [block for block in self.BLOCKS if block not in log]
 
     def test_damages_each_block_in_one_class_whatever_record_holds_it(self):
-        write, copy = 1, 3
-        by_class = [self.damaged(write, 260, each) for each in range(CLASSES)]
+        write = 1, struct.Struct("<I").pack
+        copy = 3, lambda checksum: struct.pack("<xBHI8x", 1, 0, checksum)
+        by_class = [self.damaged(*write, each) for each in range(CLASSES)]
         self.assertEqual(sorted(self.BLOCKS), sorted(sum(by_class, [])))
-        self.assertEqual(by_class, [self.damaged(copy, 1024, each) for each in range(CLASSES)])
+        self.assertEqual(by_class, [self.damaged(*copy, each) for each in range(CLASSES)])
 
 
 class DeckTest(unittest.TestCase):
