@@ -52,7 +52,6 @@ import io.ashlar.metadata.model.SnapshotLabels;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.StoredOperation;
 import io.ashlar.metadata.model.TokenRow;
-import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
@@ -77,7 +76,7 @@ public sealed interface Event {
     /**
      * The highest feature level that this version can apply, for events and for {@link Stamped}.
      */
-    int LEVEL = 13;
+    int LEVEL = 12;
 
     // The following constants are released. New code uses Feature.
 
@@ -194,9 +193,6 @@ public sealed interface Event {
 
         @Override
         public int level() {
-            if (VolumeCompression.of(volume.labels()) == VolumeCompression.ZSTD) {
-                return Feature.COMPRESSION.peerLevel();
-            }
             if (volume.blockBytes() != VolumeRow.DEFAULT_BLOCK_BYTES) {
                 return Feature.BLOCK_SIZES.peerLevel();
             }
@@ -837,14 +833,9 @@ public sealed interface Event {
             next = Labels.sorted(next);
         }
 
-        /** Whether the event turns compression on or off. */
-        public boolean changesCompression() {
-            return VolumeCompression.of(expected) != VolumeCompression.of(next);
-        }
-
         @Override
         public int level() {
-            return (changesCompression() ? Feature.COMPRESSION : Feature.LABELS).peerLevel();
+            return Feature.LABELS.peerLevel();
         }
     }
 

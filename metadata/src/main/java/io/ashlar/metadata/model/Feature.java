@@ -79,8 +79,8 @@ public enum Feature {
     CONDITIONS(12, 0),
     /** Labels of snapshots. */
     SNAPSHOT_LABELS(12, 0),
-    /** Compressed volumes. */
-    COMPRESSION(13, 8);
+    /** Compressed volumes. To the metadata peers, the setting is a label. */
+    COMPRESSION(8, 8);
 
     private final int peerLevel;
     private final int serverLevel;

@@ -61,6 +61,7 @@ class CompressionSettingTest {
                 cluster.refused(ErrorCode.WRONG_VERSION, set("zstd"))
                         .contains("without compression"));
         cluster.accepted(set("off"));
+        assertEquals(Map.of(), cluster.row(db).labels());
     }
 
     @Test

@@ -311,12 +311,7 @@ public final class VolumeRewrite {
             Undo undo,
             Optional<SnapshotSource> previous) {
         VolumeRow volume = target.volume();
-        ExtentBytes freed =
-                attempt.row().progress().mixed()
-                        ? attempt.written()
-                        : undo == Undo.NONE
-                                ? unshared(target, end(attempt.row(), volume))
-                                : new ExtentBytes(volume);
+        ExtentBytes freed = freed(attempt, target, undo);
         try {
             attempt.begin(undo, content.space(volume, previous), freed);
         } catch (StorageException e) {
@@ -328,6 +323,22 @@ public final class VolumeRewrite {
     }
 
     /**
+     * Returns the space that replacing data is sure to free. A compressed block may free almost
+     * none.
+     */
+    private ExtentBytes freed(RewriteAttempt attempt, RewriteTarget target, Undo undo) {
+        VolumeRow volume = target.volume();
+        if (volume.labels().containsKey(VolumeCompression.LABEL)) {
+            return new ExtentBytes(volume);
+        }
+        return attempt.row().progress().mixed()
+                ? attempt.written()
+                : undo == Undo.NONE
+                        ? unshared(target, end(attempt.row(), volume))
+                        : new ExtentBytes(volume);
+    }
+
+    /**
      * Returns a lower bound of the data that no snapshot shares. A block that any snapshot shares
      * is in the newest.
      */
@@ -336,7 +347,6 @@ public final class VolumeRewrite {
         VolumeRow volume = target.volume();
         boolean unknown =
                 volume.origin().isPresent()
-                        || volume.labels().containsKey(VolumeCompression.LABEL)
                         || (!view.snapshots().isEmpty()
                                 && (view.snapshots().getLast().deleted()
                                         || !view.snapshots().getLast().taken()));

@@ -8,6 +8,7 @@ import io.ashlar.metadata.catalog.rules.QuotaRule;
 import io.ashlar.metadata.catalog.rules.RenameRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Tables;
 import java.util.List;
@@ -46,7 +47,7 @@ final class NamingChanges {
                 .get(e.volume())
                 .filter(v -> !v.deleted() && v.labels().equals(e.expected()))
                 .map(v -> {
-                    if (e.changesCompression()) {
+                    if (VolumeCompression.of(e.expected()) != VolumeCompression.of(e.next())) {
                         CompressionRule.changed(tables);
                     }
                     return put(tables, v.withLabels(e.next()));

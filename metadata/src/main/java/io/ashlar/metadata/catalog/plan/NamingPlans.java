@@ -7,6 +7,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Decision.Answered;
 import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.rules.CompressionRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.RenameRule;
@@ -111,12 +112,10 @@ final class NamingPlans {
 
     static Decision label(TablesView tables, LeaderView leader, Command.SetLabels c) {
         VolumeRow volume = Views.named(tables, c.volume());
-        Map<String, String> next = checkedLabels(volume.labels(), c);
+        Map<String, String> next =
+                CompressionRule.stored(volume.labels(), checkedLabels(volume.labels(), c));
         checkCompression(tables, leader, c.set(), volume.policy());
-        if (volume.labels().containsKey(VolumeCompression.LABEL)) {
-            // The label also shows that some blocks may still be compressed.
-            next.putIfAbsent(VolumeCompression.LABEL, VolumeCompression.OFF.toString());
-        }
+
         return next.equals(volume.labels())
                 ? unchanged(tables, volume.id())
                 : new Proposed(new Event.VolumeLabelled(volume.id(), volume.labels(), next));

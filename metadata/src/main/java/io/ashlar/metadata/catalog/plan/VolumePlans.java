@@ -10,6 +10,7 @@ import io.ashlar.common.id.ObjectNames;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.CompressionRule;
 import io.ashlar.metadata.catalog.rules.Conflicts;
 import io.ashlar.metadata.catalog.rules.KeyHolders;
 import io.ashlar.metadata.catalog.rules.LeaderView;
@@ -27,6 +28,7 @@ import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.LongStream;
@@ -196,7 +198,7 @@ final class VolumePlans {
                                 Lease.NEVER)
                         .withOrigin(origin)
                         .withBlockBytes(c.blockBytes())
-                        .withLabels(c.labels());
+                        .withLabels(CompressionRule.stored(Map.of(), c.labels()));
         NewExtents placed = NewExtents.from(0, row, next, Placement.over(tables, leader));
         return new Event.VolumeCreated(
                 c.request(), next, row, placed.extents(), placed.locations());

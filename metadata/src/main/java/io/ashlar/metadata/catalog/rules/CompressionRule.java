@@ -7,6 +7,8 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import io.ashlar.metadata.table.TablesView;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Tells servers which volumes to compress. They cache the answers until the count of changes
@@ -19,6 +21,21 @@ public final class CompressionRule {
 
     public static boolean compresses(VolumeRow volume) {
         return VolumeCompression.of(volume.labels()) == VolumeCompression.ZSTD;
+    }
+
+    /**
+     * Returns the labels to store. A volume has the label exactly if it has ever asked for
+     * compression, and so may have compressed blocks.
+     */
+    public static Map<String, String> stored(
+            Map<String, String> before, Map<String, String> wanted) {
+        Map<String, String> next = new TreeMap<>(wanted);
+        if (before.containsKey(VolumeCompression.LABEL)) {
+            next.putIfAbsent(VolumeCompression.LABEL, VolumeCompression.OFF.toString());
+        } else {
+            next.remove(VolumeCompression.LABEL, VolumeCompression.OFF.toString());
+        }
+        return next;
     }
 
     /** Records that the setting of an existing volume has changed. */
