@@ -103,15 +103,15 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Unpacks RocksDB's native library, which a metadata peer would otherwise do at each start. -->
+            <!-- Unpacks native libraries, which daemons would otherwise do at each start. -->
             <id>native</id>
             <phase>package</phase>
             <goals>
               <goal>unpack-dependencies</goal>
             </goals>
             <configuration>
-              <includeArtifactIds>rocksdbjni</includeArtifactIds>
-              <includes>librocksdbjni-linux64.so,librocksdbjni-linux-aarch64.so</includes>
+              <includeArtifactIds>rocksdbjni,zstd-jni</includeArtifactIds>
+              <includes>librocksdbjni-linux64.so,librocksdbjni-linux-aarch64.so,linux/amd64/*,linux/aarch64/*</includes>
               <outputDirectory>${project.build.directory}/native</outputDirectory>
               <!-- The library must match the jar's version, regardless of file timestamps. -->
               <overWriteReleases>true</overWriteReleases>
