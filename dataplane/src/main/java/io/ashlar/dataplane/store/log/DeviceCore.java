@@ -49,7 +49,6 @@ import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.ServerLoad;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +97,7 @@ final class DeviceCore {
     private final List<StoredMirror> recovered;
 
     private final List<Consumer<StoreAnswer>> appended = new ArrayList<>();
-    private final ArrayDeque<QueuedRequest> parked = new ArrayDeque<>();
+    private final ParkedRequests parked = new ParkedRequests();
     private volatile Optional<StoreAnswer.Failed> failure = Optional.empty();
     private boolean failureRecorded;
     private final AtomicLong logBytes = new AtomicLong();
@@ -287,10 +286,8 @@ final class DeviceCore {
         if (!(queued.request() instanceof StoreRequest.Verify)) {
             housekeeping.compaction().pause();
         }
-        if (parked.isEmpty() || failure.isPresent()) {
+        if (failure.isPresent() || !parked.holdsBack(queued)) {
             dispatch(queued);
-        } else {
-            parked.add(queued); // preserve the submission order
         }
     }
 
@@ -331,9 +328,7 @@ final class DeviceCore {
 
     /** Retries the parked requests in order, until one must wait again. */
     private void unpark() {
-        List<QueuedRequest> waiting = List.copyOf(parked);
-        parked.clear();
-        waiting.forEach(this::process);
+        parked.takeAll().forEach(this::process);
     }
 
     private void answer(MirrorId id, StoreRequest request, Consumer<StoreAnswer> reply)
@@ -523,7 +518,14 @@ final class DeviceCore {
         long reservedPages =
                 Math.min(AppendRules.pagesToReserve(mirror, record), space.availablePages());
         PendingRecord pendingRecord = PendingRecord.of(mirror, record, (int) reservedPages);
-        long liveBytesAdded = AppendRules.liveBytesAdded(mirror, record, padded(pendingRecord));
+        long liveBytesAdded =
+                AppendRules.liveBytesAdded(
+                        mirror,
+                        record,
+                        padded(pendingRecord),
+                        record instanceof JournalRecord.CopyPage
+                                && compressor.isWanted(mirror)
+                                && space.hasHalfOfMargin());
         append(mirror, new StoreRequest.Append(record), pendingRecord, liveBytesAdded, reply);
     }
 
@@ -557,22 +559,23 @@ final class DeviceCore {
         // The space of dropped mirrors and deleted snapshots counts as used until it is reclaimed,
         // so wait for that before reporting a full device.
         boolean reclaiming = housekeeping.reclaiming() && type == RecordType.WRITE;
-        boolean mustWait =
-                (admitted ? device.cache.full() : reclaiming)
-                        || (pendingRecord.payload().length > 0 && compressor.throttles(mirror));
+        boolean mustWait = admitted ? device.cache.full() : reclaiming;
         if (bytes > tail.maxRecordBytes()) {
             refuse(
                     reply,
                     ErrorCode.INVALID,
                     "a change of " + bytes + " bytes is too large for a log segment");
+        } else if ((type == RecordType.WRITE || type == RecordType.COPY)
+                && compressor.throttles(mirror)) {
+            parked.throttle(new QueuedRequest(mirror.row.id(), request, reply));
         } else if (mustWait) {
-            parked.add(new QueuedRequest(mirror.row.id(), request, reply));
+            parked.block(new QueuedRequest(mirror.row.id(), request, reply));
         } else if (!admitted) {
             refuseAsFull(mirror, type, reply);
         } else if (space.fits(type, bytes)) {
             if (pendingRecord.needsSnapshotFormat() && device.version < DeviceTable.SNAPSHOTS) {
                 durability.raiseVersion(DeviceTable.SNAPSHOTS);
-                parked.add(new QueuedRequest(mirror.row.id(), request, reply));
+                parked.block(new QueuedRequest(mirror.row.id(), request, reply));
                 return;
             }
             admission.appending(mirror, type, liveBytesAdded);
@@ -582,11 +585,11 @@ final class DeviceCore {
             housekeeping.appended(bytes);
             tail.bypass().recordAppend(mirror.row.id(), pendingRecord.payload().length);
             shrinker.written(pendingRecord.payload().length);
-            compressor.appended(mirror, type, pendingRecord.payload().length);
+            compressor.appended(mirror, pendingRecord.record(), pendingRecord.payload().length);
             appended.add(reply);
         } else if ((reclaiming || space.couldFit(type, bytes))
-                && (housekeeping.mayGain() || compressor.awaitsRead())) {
-            parked.add(new QueuedRequest(mirror.row.id(), request, reply));
+                && (housekeeping.mayGain() || compressor.pinsSegments())) {
+            parked.block(new QueuedRequest(mirror.row.id(), request, reply));
         } else {
             space.markStuck();
             refuseAsFull(mirror, type, reply);
@@ -670,8 +673,7 @@ final class DeviceCore {
             long written = tail.takeWritten();
             // Requests that wait for map memory need a checkpoint, not garbage collection.
             boolean forSpace = !device.cache.full() && !durability.raisesVersion();
-            boolean waiting =
-                    compressor.awaitsSpace() || (!parked.isEmpty() && !compressor.throttles());
+            boolean waiting = compressor.awaitsSpace() || parked.blocksAll();
             housekeeping.step(written, waiting && forSpace, mayClean);
             if (mayClean) {
                 compress();
@@ -708,7 +710,7 @@ final class DeviceCore {
                 && (housekeeping.busy()
                         || (compressor.busy() && !(compressor.awaitsSpace() && awaitsIoTask()))
                         || work.busy()
-                        || (!parked.isEmpty() && !awaitsIoTask()));
+                        || (parked.blocksAll() && !awaitsIoTask()));
     }
 
     /** Returns whether there is no background work, waiting request or need for cleaning. */
@@ -722,7 +724,7 @@ final class DeviceCore {
                 ? durability.running()
                 : checkpoint.running()
                         || housekeeping.awaitsRead()
-                        || (compressor.throttles() && compressor.awaitsRead());
+                        || (compressor.pinsSegments() && !housekeeping.mayGain());
     }
 
     /** Returns whether requests are waiting for space, map memory or a table update. */
@@ -766,8 +768,7 @@ final class DeviceCore {
         appended.clear();
         durability.fail(failed);
         work.fail(failed);
-        parked.forEach(waiting -> waiting.reply().accept(failed));
-        parked.clear();
+        parked.takeAll().forEach(waiting -> waiting.reply().accept(failed));
         mapMisses.fail(failed);
         recordFailure();
     }

@@ -67,7 +67,9 @@ class CleanerChunksTest implements IoTaskRunner {
 
     /** Returns a cleaner that has read the first chunk, and has not moved any block. */
     private Cleaner begin(int chunkBytes) throws IOException {
-        Cleaner cleaner = new Cleaner(parts.device, parts.tail, parts.appender, this, chunkBytes);
+        Cleaner cleaner =
+                new Cleaner(
+                        parts.device, parts.tail, parts.appender, this, chunkBytes, () -> false);
         assertTrue(cleaner.pick(1));
         cleaner.step(1);
         return cleaner;

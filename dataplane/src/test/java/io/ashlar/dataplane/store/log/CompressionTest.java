@@ -289,4 +289,43 @@ class CompressionTest {
             assertEquals(List.of(), offline.verify());
         }
     }
+
+    @Test
+    void aThrottledWriteDelaysOnlyItsMirror() {
+        int pages = fill(page -> Samples.compressible(page, PAGE));
+        device.holdBackgroundTasks();
+        write(pages * PAGE, Samples.compressible(0, PAGE));
+        List<StoreAnswer> held =
+                device.ask(Samples.M1, Samples.write(1, seq + 1, 0, Samples.payload(1, 1)));
+        assertEquals(
+                new StoreAnswer.Done(),
+                device.settle(Samples.M2, new StoreRequest.Create(Samples.label(2, 1))));
+        assertEquals(List.of(), held);
+    }
+
+    @Test
+    void aReturningMirrorReplacesItsBlocksOnAFullDevice() {
+        int pages = fill(page -> Samples.compressible(page, PAGE));
+        for (int block = pages * PAGE; device.roomBytes() > 0; block += 8) {
+            write(block, Samples.payload(block, 8));
+        }
+        BlockSet stale = new BlockSet();
+        stale.add(Samples.range(0, 10 * PAGE));
+        device.settle(
+                Samples.M1,
+                new StoreRequest.Append(
+                        new JournalRecord.ResyncStart(new Position(1, seq), stale)));
+        for (int page = 0; page < 10; page++) {
+            StoreAnswer.Image image =
+                    (StoreAnswer.Image)
+                            device.settle(
+                                    Samples.M1, new StoreRequest.ReadImage(page, stale.mask(page)));
+            assertEquals(
+                    new StoreAnswer.Done(),
+                    device.settle(
+                            Samples.M1,
+                            new StoreRequest.Append(new JournalRecord.CopyPage(image.image()))));
+        }
+        assertContent(pages);
+    }
 }

@@ -70,7 +70,7 @@ final class GoldenParts implements IoTaskRunner {
 
     void clean() throws IOException {
         // With chunks of one record, the bytes do not depend on how the cleaner merges records.
-        Cleaner cleaner = new Cleaner(device, tail, appender, this, 1);
+        Cleaner cleaner = new Cleaner(device, tail, appender, this, 1, () -> false);
         cleaner.pick(1);
         cleaner.step(Long.MAX_VALUE);
         durability.await(answer -> {});

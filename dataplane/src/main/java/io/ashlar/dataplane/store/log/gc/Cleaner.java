@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
@@ -44,9 +45,11 @@ public final class Cleaner {
     private final Relocator relocator;
     private final ChunkReader chunks;
     private final IoTaskRunner ioTasks;
+    private final BooleanSupplier outOfSpace;
 
     private Optional<Victim> victim = Optional.empty();
     private long movedBytes;
+    private int mapReads;
 
     private static final class Victim {
         final int segment;
@@ -77,9 +80,18 @@ public final class Cleaner {
         }
     }
 
-    /** Creates a cleaner that reads about {@code chunkBytes} of its victim at a time. */
+    /**
+     * Creates a cleaner that reads about {@code chunkBytes} of its victim at a time, and abandons
+     * it once {@code outOfSpace}.
+     */
     public Cleaner(
-            Device device, LogTail tail, Appender appender, IoTaskRunner ioTasks, int chunkBytes) {
+            Device device,
+            LogTail tail,
+            Appender appender,
+            IoTaskRunner ioTasks,
+            int chunkBytes,
+            BooleanSupplier outOfSpace) {
+        this.outOfSpace = outOfSpace;
         this.device = device;
         this.tail = tail;
         this.ioTasks = ioTasks;
@@ -109,7 +121,7 @@ public final class Cleaner {
 
     /** Returns whether a read in flight keeps a segment from being freed. */
     boolean pinsSegment() {
-        return chunks.reading();
+        return chunks.reading() || mapReads > 0;
     }
 
     /** Returns whether a segment with a utilization of at most {@code full} can be cleaned. */
@@ -157,7 +169,7 @@ public final class Cleaner {
     }
 
     /** Leaves the victim, with the data that has not been moved. */
-    void abandon() {
+    private void abandon() {
         chunks.discard();
         victim = Optional.empty();
     }
@@ -191,6 +203,8 @@ public final class Cleaner {
             Victim v = victim.get();
             if (device.segments.generation(v.segment) != v.generation) {
                 // Clients overwrote the remaining data, and a checkpoint freed the segment.
+                abandon();
+            } else if (outOfSpace.getAsBoolean()) {
                 abandon();
             } else if (v.chunk.isPresent()) {
                 if (v.awaitsMaps && !mayBlock) {
@@ -231,8 +245,15 @@ public final class Cleaner {
         v.next.ifPresent(chunks::prefetch);
         if (device.cached != null) {
             v.awaitsMaps = true;
+            mapReads++;
             MapPrefetch.start(
-                    device, ioTasks, relocator.uncachedMaps(chunk), () -> v.awaitsMaps = false);
+                    device,
+                    ioTasks,
+                    relocator.uncachedMaps(chunk),
+                    () -> {
+                        v.awaitsMaps = false;
+                        mapReads--;
+                    });
         }
         return true;
     }

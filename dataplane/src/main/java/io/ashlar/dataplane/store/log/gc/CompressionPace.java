@@ -27,8 +27,8 @@ final class CompressionPace {
     private long backlogBytes;
     private boolean throttled;
 
-    /** The passes that must begin before copied data is known to be compressed. */
-    private int copyPasses;
+    /** The copied data for which no page has been compressed yet. */
+    private long copiedBytes;
 
     /** Called once a second. */
     void tick() {
@@ -47,7 +47,7 @@ final class CompressionPace {
 
     /** Counts new data that is to be compressed. */
     void arrived(long bytes, boolean copy, double fill) {
-        copyPasses = copy ? 2 : copyPasses;
+        copiedBytes += copy ? bytes : 0;
         backlogBytes = fill < THROTTLE_FILL ? 0 : backlogBytes + bytes;
         throttled = backlogBytes >= MAX_BACKLOG_BYTES;
     }
@@ -64,12 +64,13 @@ final class CompressionPace {
     void compressed(long plainBytes, long storedBytes) {
         long saved = plainBytes - storedBytes;
         allowedBytes -= plainBytes;
+        copiedBytes = Math.max(0, copiedBytes - plainBytes);
         backlogBytes = saved < plainBytes / 8 ? 0 : Math.max(0, backlogBytes - saved);
     }
 
-    /** Called when a pass over all plain pages begins. */
-    void passBegins() {
-        copyPasses = Math.max(0, copyPasses - 1);
+    /** Called when no plain page is left. */
+    void finished() {
+        copiedBytes = 0;
     }
 
     /** Cancels the backlog, because nothing can be compressed now. */
@@ -79,7 +80,7 @@ final class CompressionPace {
 
     /** Returns whether the device works through a limited amount of plain data at full speed. */
     boolean catchesUp() {
-        return copyPasses > 0 || idleSeconds == IDLE_SECONDS;
+        return copiedBytes > 0 || idleSeconds == IDLE_SECONDS;
     }
 
     boolean mayWork(double fill) {

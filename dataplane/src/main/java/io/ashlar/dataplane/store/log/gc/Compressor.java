@@ -2,6 +2,7 @@ package io.ashlar.dataplane.store.log.gc;
 
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.store.log.format.DeviceTable;
+import io.ashlar.dataplane.store.log.format.LogRecord;
 import io.ashlar.dataplane.store.log.format.RecordType;
 import io.ashlar.dataplane.store.log.read.MapPrefetch;
 import io.ashlar.dataplane.store.log.state.Device;
@@ -13,7 +14,7 @@ import io.ashlar.dataplane.store.log.write.Durability;
 import io.ashlar.dataplane.store.log.write.LogTail;
 import io.ashlar.dataplane.store.log.write.SpacePolicy;
 import java.io.IOException;
-import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -51,7 +52,7 @@ public final class Compressor {
     private final CompressionPace pace = new CompressionPace();
 
     /** The mirrors that the current pass has yet to finish. */
-    private final ArrayDeque<MirrorState> pass = new ArrayDeque<>();
+    private final LinkedHashSet<MirrorState> pass = new LinkedHashSet<>();
 
     private volatile Predicate<VolumeId> wanted = _ -> false;
     private volatile boolean catchingUp;
@@ -97,7 +98,8 @@ public final class Compressor {
         stopped = true;
     }
 
-    private boolean isWanted(MirrorState mirror) {
+    /** Returns whether the mirror's volume asks for compression. */
+    public boolean isWanted(MirrorState mirror) {
         return mirror.row.label().key().isEmpty() && wanted.test(mirror.row.label().volume());
     }
 
@@ -115,35 +117,43 @@ public final class Compressor {
             device.mirrors.values().stream()
                     .filter(mirror -> mirror.plain.next(0) >= 0 && isWanted(mirror))
                     .forEach(pass::add);
-            pace.passBegins();
+            if (pass.isEmpty()) {
+                pace.finished();
+            }
         }
     }
 
     /** Called after a request has appended a record with this much block data. */
-    public void appended(MirrorState mirror, RecordType type, int bytes) {
+    public void appended(MirrorState mirror, LogRecord record, int bytes) {
+        boolean copy = record.type() == RecordType.COPY;
         pace.written(bytes);
         // The start of a resync asks too, so that the answer is there when its data arrives.
         if (isWanted(mirror) && bytes > 0) {
-            pace.arrived(bytes, type == RecordType.COPY, space.fill());
+            pace.arrived(bytes, copy, space.fill());
             if (pace.throttles()) {
                 beginPass();
+            }
+            if (copy && !pass.isEmpty()) {
+                int page = (int) record.first();
+                nextPage = pass.getFirst().equals(mirror) ? Math.min(nextPage, page) : page;
+                pass.addFirst(mirror);
             }
         }
     }
 
     /** Returns whether new data for this mirror must wait until compression has advanced. */
     public boolean throttles(MirrorState mirror) {
-        return throttles() && isWanted(mirror);
+        return pace.throttles() && (awaitsRead() || busy()) && isWanted(mirror);
     }
 
-    /** Returns whether new data for any mirror may have to wait. */
-    public boolean throttles() {
-        return pace.throttles() && (awaitsRead() || busy());
-    }
-
-    /** Returns whether a read is in flight. It may keep a segment from being freed. */
+    /** Returns whether a read is in flight. */
     public boolean awaitsRead() {
-        return awaitsMaps || (task != null && !task.ended());
+        return awaitsMaps || pinsSegments();
+    }
+
+    /** Returns whether a read of blocks keeps their segments from being freed. */
+    public boolean pinsSegments() {
+        return task != null && !task.ended();
     }
 
     /** Returns whether a compressed page waits for the cleaner or a checkpoint. */
@@ -186,7 +196,7 @@ public final class Compressor {
                         ? mirror.plain.next(nextPage)
                         : -1;
         if (page < 0) {
-            pass.remove();
+            pass.removeFirst();
             nextPage = 0;
             return;
         }

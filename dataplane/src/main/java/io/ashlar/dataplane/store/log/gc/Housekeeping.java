@@ -77,7 +77,8 @@ public final class Housekeeping {
         this.space = space;
         this.checkpoint = checkpoint;
         this.appender = appender;
-        this.cleaner = new Cleaner(device, tail, appender, ioTasks, CHUNK_BYTES);
+        this.cleaner =
+                new Cleaner(device, tail, appender, ioTasks, CHUNK_BYTES, space::stopsCleaning);
         this.compaction = new Compaction(device.segments, tail, space, cleaner);
         this.checkpointBytes = checkpointBytes;
     }
@@ -239,9 +240,7 @@ public final class Housekeeping {
     }
 
     private void clean(boolean needed) throws IOException {
-        if (cleaner.active() && space.stopsCleaning()) {
-            cleaner.abandon();
-        }
+
         if (needed || space.isVeryShort()) {
             debt.cancel();
             gainSpace(needed ? MAX_UTILIZATION_WHEN_BLOCKED : space.worthCleaningUtilization());

@@ -21,6 +21,7 @@ public final class MapPrefetch implements IoTask {
     private final CachedBytes cache;
     private final List<LogRange> missing;
     private final Runnable then;
+    private final long[] pinned;
 
     /**
      * Starts the reads, and runs {@code then} on the device thread afterwards, or at once if there
@@ -41,6 +42,10 @@ public final class MapPrefetch implements IoTask {
         this.cache = cache;
         this.missing = new ArrayList<>(ranges.stream().distinct().toList());
         this.then = then;
+        // A buffered read that overlapped a direct write to a reused segment could leave stale
+        // pages in the cache.
+        this.pinned = missing.stream().mapToLong(LogRange::at).toArray();
+        device.segments.pin(pinned);
     }
 
     @Override
@@ -60,12 +65,13 @@ public final class MapPrefetch implements IoTask {
 
     @Override
     public void done() {
+        device.segments.unpin(pinned);
         then.run();
     }
 
     @Override
     public void failed(StoreAnswer.Failed answer) {
-        then.run();
+        done();
     }
 
     @Override

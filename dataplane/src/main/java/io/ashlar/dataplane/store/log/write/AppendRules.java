@@ -89,8 +89,11 @@ public final class AppendRules {
      * counts only the excess over the blocks that it replaces.
      *
      * @param padded the padded length of the record
+     * @param recompressed whether a copy may count on being compressed like the blocks that it
+     *     replaces
      */
-    public static long liveBytesAdded(MirrorState mirror, JournalRecord record, long padded) {
+    public static long liveBytesAdded(
+            MirrorState mirror, JournalRecord record, long padded, boolean recompressed) {
         if (!(record instanceof JournalRecord.CopyPage(PageImage image))) {
             return padded;
         }
@@ -98,7 +101,10 @@ public final class AppendRules {
         for (BlockMap map : mirror.versions.maps()) {
             MapPage page = map.page(image.page());
             for (int index : BlockSet.indexes(image.mask())) {
-                more -= page.at(index) == 0 ? 0 : Blocks.SIZE - page.savedBytes(index);
+                more -=
+                        page.at(index) == 0
+                                ? 0
+                                : Blocks.SIZE - (recompressed ? 0 : page.savedBytes(index));
             }
         }
         boolean page = mirror.map.page(image.page()) == mirror.map.empty();

@@ -276,6 +276,14 @@ public final class SpacePolicy {
         return segments.savedBytes() > 0 && !fits(RecordType.RELOCATE, segments.segmentBytes() / 2);
     }
 
+    /**
+     * Returns whether a returning mirror may still borrow from the margin, until its copies are
+     * compressed.
+     */
+    public boolean hasHalfOfMargin() {
+        return admittedBytes() >= margin / 2;
+    }
+
     long marginBytes() {
         return margin;
     }

@@ -23,12 +23,12 @@ class CompressionPaceTest {
     }
 
     @Test
-    void aCopyIsCompressedAtFullSpeedForOneWholePass() {
+    void asMuchAsWasCopiedIsCompressedAtFullSpeed() {
         pace.arrived(1 << 30, true, 0.5);
         assertFalse(pace.throttles());
-        pace.passBegins();
+        pace.compressed(1 << 29, 0);
         assertTrue(pace.mayWork(0.5));
-        pace.passBegins();
+        pace.compressed(1 << 29, 0);
         assertFalse(pace.mayWork(0.5));
     }
 }
