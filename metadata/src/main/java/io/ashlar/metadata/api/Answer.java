@@ -46,6 +46,8 @@ import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeUsage;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.metadata.model.replication.RemoteRow;
+import io.ashlar.metadata.model.replication.ReplicationView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -798,6 +800,26 @@ public sealed interface Answer {
         /** Copies the list. */
         public CompressedVolumes {
             volumes = List.copyOf(volumes);
+        }
+    }
+
+    /** A page of replication groups. {@code next} is empty on the last one. */
+    @Internal
+    record Replications(
+            List<ReplicationView> groups, String next, ClusterId cluster, long nowMillis)
+            implements Answer {
+        /** Copies the list. */
+        public Replications {
+            groups = List.copyOf(groups);
+        }
+    }
+
+    /** All remotes. The runner of each is 0 unless it is alive. */
+    @Internal
+    record Remotes(List<RemoteRow> rows) implements Answer {
+        /** Copies the list. */
+        public Remotes {
+            rows = List.copyOf(rows);
         }
     }
 }

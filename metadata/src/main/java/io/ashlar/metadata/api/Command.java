@@ -42,6 +42,12 @@ import io.ashlar.metadata.model.UnlistedMirror;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeVersion;
+import io.ashlar.metadata.model.replication.PeerCall;
+import io.ashlar.metadata.model.replication.RemoteSettings;
+import io.ashlar.metadata.model.replication.ReplicationSettings;
+import io.ashlar.metadata.model.replication.ReplicationState;
+import io.ashlar.metadata.model.replication.ReplicationStatus;
+import io.ashlar.metadata.model.replication.RoleChange;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -1060,4 +1066,74 @@ public sealed interface Command {
     record PublishOnly(
             PublishVolume publication, boolean setsAuthentication, boolean requireAuthentication)
             implements Command {}
+
+    /** Adds a remote, or replaces its settings. Answered with {@code Done}. */
+    @Internal
+    record SetRemote(String name, RemoteSettings settings) implements Command {}
+
+    /** Removes a remote from which no group is replicated. Answered with {@code Done}. */
+    @Internal
+    record RemoveRemote(String name) implements Command {}
+
+    /**
+     * A runner takes a remote that has no live runner, or reports on its own. Answered with {@code
+     * Done}.
+     */
+    @Internal
+    record ReportRemote(String name, long runner, String cluster, String failure)
+            implements Command {}
+
+    /**
+     * Creates a replication group: a primary, or a replica of unused volumes. Answered with {@code
+     * Done}.
+     */
+    @Internal
+    record CreateReplication(
+            String name,
+            UUID id,
+            String remote,
+            List<String> volumes,
+            ReplicationSettings settings,
+            boolean replica)
+            implements Command {
+        /** Copies the list. */
+        public CreateReplication {
+            volumes = List.copyOf(volumes);
+        }
+    }
+
+    /** Changes the settings of a replication group. Answered with {@code Done}. */
+    @Internal
+    record ConfigureReplication(String name, ReplicationSettings settings) implements Command {}
+
+    /**
+     * Deletes a replication group. A replica goes only with its volumes. Answered with {@code
+     * Done}.
+     */
+    @Internal
+    record DeleteReplication(String name, boolean volumes) implements Command {}
+
+    /** Changes the role of a replication group. Answered with {@code Done}. */
+    @Internal
+    record ChangeRole(String name, RoleChange change) implements Command {}
+
+    /** Serves a request from the other cluster of a group. Answered with {@code Done}. */
+    @Internal
+    record ServePeer(String name, String remote, PeerCall call) implements Command {}
+
+    /**
+     * Stores a runner's transition, unless the state has changed since {@code step}. Answered with
+     * {@code Done}.
+     */
+    @Internal
+    record AdvanceReplication(
+            String name, UUID id, long step, ReplicationState state, ReplicationStatus status)
+            implements Command {}
+
+    /**
+     * A coordinator has ended its epoch of a replicated volume at this sum of sequence numbers.
+     * Answered with {@code Done}.
+     */
+    @Internal
+    record RecordIdle(VolumeId volume, long epoch, long seqs) implements Command {}
 }

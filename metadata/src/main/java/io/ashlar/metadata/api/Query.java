@@ -528,4 +528,12 @@ public sealed interface Query {
             volumes = List.copyOf(volumes);
         }
     }
+
+    /** Reads a page of replication groups by name. The answer is {@link Answer.Replications}. */
+    @Internal
+    record ListReplications(String prefix, String after, int most) implements Query {}
+
+    /** Lists the remotes. The answer is {@link Answer.Remotes}. */
+    @Internal
+    record ListRemotes() implements Query {}
 }

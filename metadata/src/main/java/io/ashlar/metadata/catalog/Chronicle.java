@@ -217,6 +217,11 @@ public final class Chronicle {
                                                     0,
                                                     e.from()));
             case Event.VolumeLabelled _, Event.SnapshotLabelled _ -> NOTHING;
+            case Event.ReplicationChanged e ->
+                    ReplicationClusterEvents.watch(tables, e.row().name(), atMillis);
+            case Event.ReplicationDeleted e ->
+                    ReplicationClusterEvents.watch(tables, e.name(), atMillis);
+            case Event.RemoteChanged _, Event.IdleRecorded _ -> NOTHING;
             case Event.TokenCreated e -> TokenClusterEvents.created(e, atMillis);
             case Event.TokenRevoked e -> TokenClusterEvents.revoked(tables, e, atMillis);
             case Event.Delegated e ->

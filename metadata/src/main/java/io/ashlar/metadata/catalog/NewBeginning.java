@@ -10,6 +10,7 @@ import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.replication.ReplicationRow;
 import java.util.Optional;
 
 /**
@@ -44,6 +45,8 @@ public record NewBeginning(long seconds) {
                             extent.withLosses(
                                     LossHistory.unknownBefore(seconds, extent.lossyActivations())));
             case TableRow.Rewrite(RewriteRow rewrite) -> new TableRow.Rewrite(rewrite.asImported());
+            case TableRow.Replication(ReplicationRow group) ->
+                    new TableRow.Replication(group.with(group.state().imported()));
             default -> row;
         };
     }

@@ -32,6 +32,7 @@ import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.catalog.rules.HoldRule;
 import io.ashlar.metadata.catalog.rules.ProtectionRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.RewriteRule;
 import io.ashlar.metadata.catalog.rules.SnapshotGroups;
 import io.ashlar.metadata.catalog.rules.TokenRule;
@@ -91,6 +92,9 @@ public final class Reader {
                             .orElseGet(() -> notFound("no volume with id " + q.volume()));
             case Query.ListSnapshots q -> SnapshotLists.answer(tables, q);
             case Query.ShowCompression q -> CompressionRule.answer(tables, q);
+            case Query.ListReplications q ->
+                    ReplicationRule.answer(tables, q, group.view().clockMillis());
+            case Query.ListRemotes _ -> ReplicationRule.remotes(tables);
             case Query.FindSnapshots q -> SnapshotSearch.answer(tables, q);
             case Query.ListSubsystems q -> SubsystemLists.answer(tables, q);
             case Query.ListPublished q -> SubsystemLists.answer(tables, q);

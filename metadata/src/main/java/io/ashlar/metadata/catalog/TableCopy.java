@@ -5,6 +5,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.catalog.rules.JobRule;
 import io.ashlar.metadata.catalog.rules.SelectorQueue;
@@ -26,6 +27,9 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.replication.GroupRole;
+import io.ashlar.metadata.model.replication.ReplicatedVolume;
+import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Table;
 import io.ashlar.metadata.table.Tables;
@@ -72,6 +76,9 @@ public final class TableCopy {
         tables.backups().scan((_, row) -> to.accept(new TableRow.Backup(row)));
         tables.table(Schema.DRILLS).scan((_, row) -> to.accept(new TableRow.Drill(row)));
         tables.rewrites().scan((_, row) -> to.accept(new TableRow.Rewrite(row)));
+        tables.table(Schema.REMOTES).scan((_, row) -> to.accept(new TableRow.Remote(row)));
+        tables.table(Schema.REPLICATIONS)
+                .scan((_, row) -> to.accept(new TableRow.Replication(row)));
         tables.requests().scan((id, made) -> to.accept(new TableRow.Request(id, made)));
     }
 
@@ -112,6 +119,9 @@ public final class TableCopy {
                                         r.job()));
             }
             case TableRow.Rewrite(var r) -> add("rewrite", tables.rewrites(), r.volume(), r);
+            case TableRow.Remote(var r) -> add("remote", tables.table(Schema.REMOTES), r.name(), r);
+            case TableRow.Replication(var r) ->
+                    add("replication group", tables.table(Schema.REPLICATIONS), r.name(), r);
             case TableRow.Request(var id, var made) -> add("request", tables.requests(), id, made);
         }
     }
@@ -165,6 +175,7 @@ public final class TableCopy {
                                 tables.snapshots().get(key).isPresent(),
                                 () -> "labelled snapshot " + key + " is missing"));
         completeSelectors(tables, next);
+        tables.table(Schema.REPLICATIONS).rows().forEach(group -> complete(tables, group));
         checkFormerNames(tables);
         Indexes.rebuild(tables);
     }
@@ -197,6 +208,32 @@ public final class TableCopy {
         }
         if (!selectors.isEmpty() || !selected.isEmpty()) {
             SelectorQueue.restartScan(tables);
+        }
+    }
+
+    private static void complete(Tables tables, ReplicationRow group) {
+        for (VolumeId id : group.volumes()) {
+            check(
+                    tables.volumes()
+                            .get(id)
+                            .filter(volume ->
+                                    !volume.deleted()
+                                            && volume.publications()
+                                                            .of(ReplicationRow.NODE)
+                                                            .isEmpty()
+                                                    == (group.state().role() == GroupRole.PRIMARY))
+                            .isPresent(),
+                    () ->
+                            "volume "
+                                    + id
+                                    + " of replication group "
+                                    + group.name()
+                                    + " is missing, or its publications do not fit the role");
+            add(
+                    "replicated volume",
+                    tables.table(Schema.REPLICATED),
+                    id,
+                    new ReplicatedVolume(group.name(), 0, 0, 0));
         }
     }
 

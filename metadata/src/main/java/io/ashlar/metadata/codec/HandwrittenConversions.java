@@ -238,7 +238,10 @@ final class HandwrittenConversions {
         }
 
         if (type == Role.class) {
-            return indexed(Role.class, "role", List.of(Role.VIEWER, Role.VOLUMES, Role.ADMIN));
+            return indexed(
+                    Role.class,
+                    "role",
+                    List.of(Role.VIEWER, Role.VOLUMES, Role.ADMIN, Role.REPLICATION));
         }
         if (type == OperationRow.State.class) {
             return indexed(

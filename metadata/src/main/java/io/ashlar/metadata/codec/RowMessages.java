@@ -9,6 +9,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.proto.Rows;
 import io.ashlar.metadata.proto.internal.DrillRows;
 import io.ashlar.metadata.proto.internal.LabelRows;
+import io.ashlar.metadata.proto.internal.ReplicationRows;
 import io.ashlar.metadata.proto.internal.Rewrites;
 import io.ashlar.metadata.proto.internal.Selectors;
 import io.ashlar.metadata.proto.internal.Warnings;
@@ -30,7 +31,8 @@ public final class RowMessages {
                     Warnings.class,
                     Selectors.class,
                     DrillRows.class,
-                    LabelRows.class);
+                    LabelRows.class,
+                    ReplicationRows.class);
 
     private static final Map<Class<?>, Codec> CODECS = new ConcurrentHashMap<>();
 

@@ -44,6 +44,7 @@ import io.ashlar.metadata.model.RequestResult;
 import io.ashlar.metadata.model.RequiredAuthentication;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.ServerRow;
@@ -56,6 +57,8 @@ import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeVersion;
+import io.ashlar.metadata.model.replication.RemoteRow;
+import io.ashlar.metadata.model.replication.ReplicationRow;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,7 +79,7 @@ public sealed interface Event {
     /**
      * The highest feature level that this version can apply, for events and for {@link Stamped}.
      */
-    int LEVEL = 12;
+    int LEVEL = 13;
 
     // The following constants are released. New code uses Feature.
 
@@ -848,6 +851,9 @@ public sealed interface Event {
 
         @Override
         public int level() {
+            if (token.role() == Role.REPLICATION) {
+                return Feature.REPLICATION.peerLevel();
+            }
             return (token.storage().isPresent() ? Feature.STORAGE_QUOTAS : Feature.TOKENS)
                     .peerLevel();
         }
@@ -1179,6 +1185,47 @@ public sealed interface Event {
         @Override
         public int level() {
             return Feature.SNAPSHOT_LABELS.peerLevel();
+        }
+    }
+
+    /** A remote was added, changed or removed. Precondition: its row is the expected one. */
+    @Internal
+    record RemoteChanged(String name, Optional<RemoteRow> expected, Optional<RemoteRow> next)
+            implements Event {
+        @Override
+        public int level() {
+            return Feature.REPLICATION.peerLevel();
+        }
+    }
+
+    /**
+     * A replication group was created or changed. Precondition: its row has the previous version,
+     * its volumes allow the change, and their lossy activations add up to {@code losses}.
+     */
+    @Internal
+    record ReplicationChanged(ReplicationRow row, long losses) implements Event {
+        @Override
+        public int level() {
+            return Feature.REPLICATION.peerLevel();
+        }
+    }
+
+    /** A replication group was deleted. Precondition: it has this id and version. */
+    @Internal
+    record ReplicationDeleted(String name, UUID id, long version, boolean volumes)
+            implements Event {
+        @Override
+        public int level() {
+            return Feature.REPLICATION.peerLevel();
+        }
+    }
+
+    /** An epoch of a replicated volume has ended. Precondition: the volume is in a group. */
+    @Internal
+    record IdleRecorded(VolumeId volume, long epoch, long seqs) implements Event {
+        @Override
+        public int level() {
+            return Feature.REPLICATION.peerLevel();
         }
     }
 }

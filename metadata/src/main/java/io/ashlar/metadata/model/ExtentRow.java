@@ -1,5 +1,6 @@
 package io.ashlar.metadata.model;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
@@ -364,5 +365,18 @@ public record ExtentRow(
             losses = row.losses;
             move = row.move;
         }
+    }
+
+    /** Whether an override has taken the extent back to before a snapshot point, or still may. */
+    @Internal
+    public boolean mayHaveLost(ExtentCut cut) {
+        // The epoch history merges its oldest entries, which then look like a loss.
+        List<EpochStart> starts = lossesRecorded() ? losses().starts() : history();
+        return overrides().stream().anyMatch(made -> made.epoch() > cut.epoch())
+                && (overridden()
+                        || starts.stream()
+                                .anyMatch(start ->
+                                        start.epoch() > cut.epoch()
+                                                && start.firstSeq() <= cut.seq()));
     }
 }

@@ -80,7 +80,9 @@ public enum Feature {
     /** Labels of snapshots. */
     SNAPSHOT_LABELS(12, 0),
     /** Compressed volumes. To the metadata peers, the setting is a label. */
-    COMPRESSION(8, 8);
+    COMPRESSION(8, 8),
+    /** Replication to another cluster. */
+    REPLICATION(13, 8);
 
     private final int peerLevel;
     private final int serverLevel;

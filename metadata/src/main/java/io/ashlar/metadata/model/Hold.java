@@ -24,6 +24,8 @@ public record Hold(String snapshot, Kind kind, String id, String owner, boolean 
         /** It is published to an NVMe host. */
         PUBLICATION,
         /** Clones read from it. Its data outlives its deletion. */
-        CLONE
+        CLONE,
+        /** It belongs to a point of a replication group. */
+        REPLICATION
     }
 }

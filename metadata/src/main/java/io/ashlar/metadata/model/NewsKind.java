@@ -153,7 +153,13 @@ public enum NewsKind {
      * (its purpose).
      */
     @Internal
-    SELECTOR_UNMATCHED;
+    SELECTOR_UNMATCHED,
+    /**
+     * A replication group was created or deleted, has another role, or has a split brain. Fields:
+     * volume (its first), other (its name), text.
+     */
+    @Internal
+    REPLICATION_CHANGED;
 
     /** Whether the field "other" has the name of the token that made the change, if one did. */
     public boolean namesToken() {

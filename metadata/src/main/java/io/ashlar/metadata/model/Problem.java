@@ -117,6 +117,15 @@ public record Problem(String kind, String subject, String message) {
     /** A draining server has the last path of an NVMe host. */
     @Internal public static final String LAST_PATH = "last-path";
 
+    /** A replication group is late, or its transfer fails. The subject is its name. */
+    @Internal public static final String REPLICATION_LAG = "replication-lag";
+
+    /** Both clusters of a replication group have been primary. The subject is its name. */
+    @Internal public static final String SPLIT_BRAIN = "replication-split-brain";
+
+    /** This cluster cannot pull from a remote. The subject is the remote's name. */
+    @Internal public static final String REMOTE = "replication-remote";
+
     /** Whether this kind warns of a later outage, while nothing is wrong yet. */
     @Internal
     public static boolean isAdvanceWarning(String kind) {

@@ -2,6 +2,8 @@ package io.ashlar.metadata.model;
 
 import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.replication.RemoteRow;
+import io.ashlar.metadata.model.replication.ReplicationRow;
 import java.util.UUID;
 
 /**
@@ -74,4 +76,12 @@ public sealed interface TableRow {
     /** A row of the table of snapshots' labels. */
     @Internal
     record LabelledSnapshot(SnapshotLabels row) implements TableRow {}
+
+    /** A row of the table of remotes. */
+    @Internal
+    record Remote(RemoteRow row) implements TableRow {}
+
+    /** A row of the table of replication groups. */
+    @Internal
+    record Replication(ReplicationRow row) implements TableRow {}
 }

@@ -26,6 +26,7 @@ import io.ashlar.metadata.model.ReceiptNumber;
 import io.ashlar.metadata.model.ReceiptRange;
 import io.ashlar.metadata.model.RequiredAuthentication;
 import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.SelectedVolume;
@@ -44,6 +45,10 @@ import io.ashlar.metadata.model.VolumeExtent;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeSchedule;
+import io.ashlar.metadata.model.replication.ExtentReservation;
+import io.ashlar.metadata.model.replication.RemoteRow;
+import io.ashlar.metadata.model.replication.ReplicatedVolume;
+import io.ashlar.metadata.model.replication.ReplicationRow;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -277,9 +282,11 @@ public final class Schema {
                     KeyFormat.NUMBER,
                     message(TokenRow.class),
                     row ->
-                            row.storage().isPresent()
-                                    ? StorageFormat.STORAGE_QUOTAS
-                                    : StorageFormat.NVME_AND_API,
+                            row.role() == Role.REPLICATION
+                                    ? StorageFormat.REPLICATION
+                                    : row.storage().isPresent()
+                                            ? StorageFormat.STORAGE_QUOTAS
+                                            : StorageFormat.NVME_AND_API,
                     TablesView::tokens);
 
     /** See {@link TablesView#prefixUsage()}. */
@@ -481,6 +488,34 @@ public final class Schema {
                     KeyFormat.TEXT,
                     KeyFormat.NUMBER.layout(),
                     StorageFormat.ORIGINAL);
+
+    /** The other clusters, by name. */
+    public static final TableSpec<String, RemoteRow> REMOTES =
+            declare("remotes", KeyFormat.TEXT, message(RemoteRow.class), StorageFormat.REPLICATION);
+
+    /** The replication groups, by name. */
+    public static final TableSpec<String, ReplicationRow> REPLICATIONS =
+            declare(
+                    "replications",
+                    KeyFormat.TEXT,
+                    message(ReplicationRow.class),
+                    StorageFormat.REPLICATION);
+
+    /** An index: the group of each replicated volume. */
+    public static final TableSpec<VolumeId, ReplicatedVolume> REPLICATED =
+            declare(
+                    "replicated",
+                    KeyFormat.VOLUME,
+                    message(ReplicatedVolume.class),
+                    StorageFormat.REPLICATION);
+
+    /** An index: the space that replicas have reserved. */
+    public static final TableSpec<ExtentId, ExtentReservation> REPLICA_SPACE =
+            declare(
+                    "replica_space",
+                    KeyFormat.EXTENT,
+                    message(ExtentReservation.class),
+                    StorageFormat.REPLICATION);
 
     private Schema() {}
 

@@ -32,7 +32,9 @@ public enum StorageFormat {
      */
     SELECTORS_DRILLS_AND_AUTHENTICATION(7),
     /** Protected backup schedules or labels of snapshots, which earlier releases would ignore. */
-    PROTECTION_AND_SNAPSHOT_LABELS(8);
+    PROTECTION_AND_SNAPSHOT_LABELS(8),
+    /** Remotes, replication groups or their tokens. */
+    REPLICATION(9);
 
     private final int number;
 

@@ -12,6 +12,7 @@ import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.replication.RoleChange;
 import io.ashlar.metadata.table.Schema;
 import java.util.List;
 import java.util.UUID;
@@ -26,6 +27,8 @@ enum LongOperation {
     MANUAL_BACKUP(PairWorkers.Work.BACKUP, 0),
     SCHEDULED_BACKUP(PairWorkers.Work.BACKUP, 0),
     DRILL(PairWorkers.Work.DRILL, PairStorage.WORK),
+    SEND_POINT(PairWorkers.Work.REPLICATION, 0),
+    RECEIVE_POINT(PairWorkers.Work.REPLICATION, PairStorage.WORK),
     FLATTEN(PairWorkers.Work.FLATTEN, PairStorage.WORK),
     MOVE(PairWorkers.Work.COPY, PairStorage.WORK / 2),
     DEVICE_DRAIN(PairWorkers.Work.COPY, 3 * PairStorage.WORK / 2),
@@ -76,6 +79,9 @@ enum LongOperation {
         if (this == DRILL) {
             return c.workers.startDrill(bytes);
         }
+        if (this == RECEIVE_POINT) {
+            return c.replication.rejoin();
+        }
         return c.succeeds(
                 switch (this) {
                     case REVERT, RESTORE, IMPORT, KILLED_REVERT ->
@@ -85,7 +91,9 @@ enum LongOperation {
                                     new HoldRow(ID, c.source.key(), "a backup", 0), false);
                     case SCHEDULED_BACKUP ->
                             new Command.StartJob(c.job, 0, PairCluster.RUNNER, c.millis);
-                    case DRILL -> throw new AssertionError("it takes several commands");
+                    case SEND_POINT -> PairReplication.create(false);
+                    case DRILL, RECEIVE_POINT ->
+                            throw new AssertionError("it takes several commands");
                     case FLATTEN -> new Command.FlattenVolume(c.db);
                     case MOVE -> move(c, List.of(device(3)));
                     case DEVICE_DRAIN -> new Command.DrainDevice(server(2), device(2), true);
@@ -102,6 +110,9 @@ enum LongOperation {
     boolean isHalfway(PairCluster c) {
         return switch (work) {
             case REWRITE -> c.storage.content(c.db).equals(PairStorage.MIXED);
+            case REPLICATION ->
+                    !c.replication.halfRead.isEmpty()
+                            || c.storage.content(c.db).equals(PairStorage.MIXED);
             case BACKUP -> !c.workers.halfRead.isEmpty();
             case DRILL -> !c.workers.halfRestored.isEmpty();
             case FLATTEN -> c.storage.inherited(c.db) < PairStorage.WORK;
@@ -174,6 +185,8 @@ enum LongOperation {
                             .get(c.job)
                             .filter(row -> row.state().succeededMillis() != 0)
                             .isPresent();
+            case SEND_POINT -> c.replication.transferred;
+            case RECEIVE_POINT -> content.equals(PairReplication.RECEIVED);
             case FLATTEN -> c.volume(c.db).origin().isEmpty();
             case MOVE, DEVICE_DRAIN, SERVER_DRAIN, REPAIR -> c.mirrorOn(c.db, 2).isEmpty();
         };
@@ -198,6 +211,9 @@ enum LongOperation {
             // Applying an event uses no clock, so it cannot tell that a hold's owner is alive.
             case Command.DeleteSnapshot _, Command.RemoveSchedule _ ->
                     this == MANUAL_BACKUP && earlier;
+            case Command.DeleteReplication _ -> work == PairWorkers.Work.REPLICATION;
+            case Command.ChangeRole c ->
+                    this == RECEIVE_POINT && c.change() == RoleChange.FORCE_PROMOTE;
             case Command.ReleaseHold _ -> this == MANUAL_BACKUP;
             case Command.RemoveJob _, Command.RemoveRunner _ ->
                     this == SCHEDULED_BACKUP || this == DRILL;

@@ -74,6 +74,7 @@ final class PairCluster {
     final PairStorage storage = new PairStorage(tables);
     final PairWorkers workers = new PairWorkers(this);
 
+    final PairReplication replication = new PairReplication(this);
     final Sessions sessions = new Sessions(Duration.ofSeconds(8));
     final Repairs repairs = new Repairs();
     final Balancer balancer = new Balancer();
@@ -125,6 +126,7 @@ final class PairCluster {
                         GOLD, ScheduleSettings.ofSnapshots(new Recurrence(HOURLY, 0), 1)));
         accepted(new Command.ApplySelectors());
         accepted(new Command.RegisterRunner(RUNNER, "runner"));
+        accepted(new Command.SetRemote(PairReplication.REMOTE, PairReplication.SETTINGS));
         accepted(
                 new Command.AdvertiseNvme(
                         process(1), Optional.of(new HostPort("127.0.0.1", 4420))));
@@ -340,6 +342,7 @@ final class PairCluster {
     boolean isSettled() {
         return tables.rewrites().rows().isEmpty()
                 && tables.holds().rows().isEmpty()
+                && replication.isSettled()
                 && tables.planned().rows().isEmpty()
                 && tables.volumes().rows().stream().noneMatch(row -> DrillVolume.isName(row.name()))
                 && tables.jobs().rows().stream().noneMatch(row -> row.state().running())

@@ -83,6 +83,7 @@ final class PairCommands {
         all.onServer(2);
         all.onServer(3);
         all.onCluster();
+        all.commands.addAll(cluster.replication.commands());
         return all.commands;
     }
 

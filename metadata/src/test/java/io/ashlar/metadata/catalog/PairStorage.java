@@ -23,6 +23,8 @@ import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.SpaceDemand;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.replication.ReplicationRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -111,16 +113,24 @@ final class PairStorage {
                                 .isPresent(),
                 "a clone has lost its parent");
         if (content(row.id()).equals(MIXED)) {
+            Optional<ReplicationRow> group =
+                    tables.table(Schema.REPLICATIONS)
+                            .get(PairReplication.GROUP)
+                            .filter(found ->
+                                    !found.state().role().offers()
+                                            && found.volumes().contains(row.id()));
             // A volume without publications admits every client.
             assertEquals(
-                    List.of(RewriteRow.NODE),
+                    List.of(group.isPresent() ? ReplicationRow.NODE : RewriteRow.NODE),
                     row.publications().rows().stream().map(Publications.Publication::node).toList(),
                     "clients can read mixed content");
             assertEquals(
                     Optional.of(contentBeforeRewrite(row.id())),
                     tables.rewrites()
                             .get(row.id())
-                            .flatMap(rewrite -> read(row.id(), rewrite.previous())),
+                            .map(RewriteRow::previous)
+                            .or(() -> group.map(found -> found.state().points().getLast().name()))
+                            .flatMap(previous -> read(row.id(), previous)),
                     "the rewrite cannot be undone");
         }
     }

@@ -46,7 +46,8 @@ final class PairWorkers {
         BACKUP,
         FLATTEN,
         COPY,
-        DRILL
+        DRILL,
+        REPLICATION
     }
 
     /** The work on volume db that makes no progress, although its owner is alive. */
@@ -121,6 +122,9 @@ final class PairWorkers {
         tables.holds().rows().forEach(this::backUp);
         tables.jobs().rows().stream().filter(row -> row.state().running()).forEach(this::run);
         tables.table(Schema.DRILLS).get(cluster.job).ifPresent(this::drill);
+        if (runs(Work.REPLICATION, cluster.db)) {
+            cluster.replication.work();
+        }
         for (VolumeRow row : tables.volumes().rows()) {
             tables.volumes().get(row.id()).ifPresent(this::coordinate);
         }

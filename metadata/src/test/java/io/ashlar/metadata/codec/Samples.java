@@ -130,6 +130,12 @@ import io.ashlar.metadata.model.VolumeState;
 import io.ashlar.metadata.model.VolumeUsage;
 import io.ashlar.metadata.model.VolumeVersion;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.metadata.model.replication.GroupRole;
+import io.ashlar.metadata.model.replication.PeerCall;
+import io.ashlar.metadata.model.replication.ReplicatedVolume;
+import io.ashlar.metadata.model.replication.ReplicationSettings;
+import io.ashlar.metadata.model.replication.ReplicationView;
+import io.ashlar.metadata.model.replication.RoleChange;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
 import java.time.Duration;
@@ -579,7 +585,14 @@ public final class Samples {
                 new Event.Conditional(
                         new VolumeVersion(VOLUME, "db", 512, new VolumePolicy(3, 1), LABELS),
                         new Event.FlattenRequested(VOLUME)),
-                new Event.SnapshotLabelled(Map.of("old", "1"), SNAPSHOT_LABELS));
+                new Event.SnapshotLabelled(Map.of("old", "1"), SNAPSHOT_LABELS),
+                new Event.RemoteChanged(
+                        "dr",
+                        Optional.of(ReplicationSamples.REMOTE),
+                        Optional.of(ReplicationSamples.REMOTE)),
+                new Event.ReplicationChanged(ReplicationSamples.GROUP, 4),
+                new Event.ReplicationDeleted("shop", ReplicationSamples.ID, 12, true),
+                new Event.IdleRecorded(VOLUME, 2, 3));
     }
 
     static List<Command> commands() {
@@ -731,7 +744,39 @@ public final class Samples {
                 new Command.IfMatch("db", List.of("7-00ff"), new Command.DeleteVolume("db", false)),
                 new Command.LabelSnapshot("s", new Command.SetLabels("db", LABELS, Set.of("old"))),
                 new Command.PublishOnly(
-                        new Command.PublishVolume("db", "nqn.host", true, true), true, true));
+                        new Command.PublishVolume("db", "nqn.host", true, true), true, true),
+                new Command.SetRemote("dr", ReplicationSamples.REMOTE.settings()),
+                new Command.RemoveRemote("dr"),
+                new Command.ReportRemote("dr", 4, "cluster", "failure"),
+                new Command.CreateReplication(
+                        "shop",
+                        ReplicationSamples.ID,
+                        "dr",
+                        List.of("db"),
+                        ReplicationSettings.DEFAULT,
+                        true),
+                new Command.ConfigureReplication("shop", ReplicationSettings.DEFAULT),
+                new Command.DeleteReplication("shop", true),
+                new Command.ChangeRole("shop", RoleChange.FORCE_PROMOTE),
+                new Command.ServePeer(
+                        "shop",
+                        "dr",
+                        new PeerCall(
+                                ReplicationSamples.ID,
+                                "cluster",
+                                GroupRole.REPLICA,
+                                -1,
+                                PeerCall.Action.HAND_OVER,
+                                9,
+                                10,
+                                11)),
+                new Command.AdvanceReplication(
+                        "shop",
+                        ReplicationSamples.ID,
+                        13,
+                        ReplicationSamples.GROUP.state(),
+                        ReplicationSamples.GROUP.status()),
+                new Command.RecordIdle(VOLUME, 2, 3));
     }
 
     private static final ServerReport REPORT =
@@ -896,7 +941,9 @@ public final class Samples {
                 new Ask.Of(new Query.ReadOlderNews()),
                 new Ask.Of(new Query.FindSnapshots("d", 9, "db@8", 100)),
                 new Ask.Of(new Query.ShowContents(List.of(VOLUME))),
-                new Ask.Of(new Query.ShowCompression(List.of(VOLUME))));
+                new Ask.Of(new Query.ShowCompression(List.of(VOLUME))),
+                new Ask.Of(new Query.ListReplications("s", "sa", 10)),
+                new Ask.Of(new Query.ListRemotes()));
     }
 
     static List<Reply> replies() {
@@ -1349,7 +1396,27 @@ public final class Samples {
                                 List.of(new TableRow.LabelledSnapshot(SNAPSHOT_LABELS)), true)),
                 new Reply.Answered(
                         new Answer.Contents(List.of(new VolumeContent(VOLUME, "base@s", -1)))),
-                new Reply.Answered(new Answer.CompressedVolumes(3, List.of(VOLUME))));
+                new Reply.Answered(new Answer.CompressedVolumes(3, List.of(VOLUME))),
+                new Reply.Answered(
+                        new Answer.Replications(
+                                List.of(
+                                        new ReplicationView(
+                                                ReplicationSamples.GROUP,
+                                                List.of(
+                                                        new ReplicationView.Member(
+                                                                "db", 4096, 1, 2, 3)),
+                                                4,
+                                                ReplicationView.Stage.READY)),
+                                "shop",
+                                new ClusterId(ReplicationSamples.ID),
+                                17)),
+                new Reply.Answered(new Answer.Remotes(List.of(ReplicationSamples.REMOTE))),
+                new Reply.Answered(
+                        new Answer.TablePart(
+                                List.of(
+                                        new TableRow.Remote(ReplicationSamples.REMOTE),
+                                        new TableRow.Replication(ReplicationSamples.GROUP)),
+                                true)));
     }
 
     /** Puts one row into every table. */
@@ -1378,6 +1445,11 @@ public final class Samples {
         tables.table(Schema.SELECTORS).put(SELECTOR.id(), SELECTOR);
         tables.table(Schema.SELECTED).put(VOLUME, SELECTED);
         tables.table(Schema.PROTECTED_JOBS).put(77L, 77L);
+        tables.table(Schema.REMOTES).put("dr", ReplicationSamples.REMOTE);
+        tables.table(Schema.REPLICATIONS).put("shop", ReplicationSamples.GROUP);
+        tables.table(Schema.REPLICATED).put(VOLUME, new ReplicatedVolume("shop", 1, 2, 3));
+        tables.table(Schema.REPLICA_SPACE)
+                .put(ReplicationSamples.SPACE.extent(), ReplicationSamples.SPACE);
         tables.table(Schema.COMPRESSION_CHANGES).put("count", 3L);
         tables.table(Schema.SNAPSHOT_LABELS).put(SNAPSHOT_LABELS.snapshot(), SNAPSHOT_LABELS);
         tables.table(Schema.OLDER_NEWS)

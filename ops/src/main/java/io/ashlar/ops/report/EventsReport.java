@@ -100,6 +100,8 @@ public record EventsReport(List<Event> events) implements Report {
             case SELECTOR_SET -> "selector %s schedules %s".formatted(row.other(), row.text());
             case SELECTOR_REMOVED ->
                     "selector %s no longer schedules %s".formatted(row.other(), row.text());
+            case REPLICATION_CHANGED ->
+                    "replication group %s %s".formatted(row.other(), row.text());
             case SELECTOR_UNMATCHED ->
                     "volume %s no longer matches selector %s, which schedules %s"
                             .formatted(row.volume(), row.other(), row.text());

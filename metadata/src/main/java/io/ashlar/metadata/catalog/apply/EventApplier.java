@@ -32,6 +32,10 @@ public final class EventApplier {
             case Event.VolumeCreated e -> VolumeChanges.created(tables, e);
             case Event.VolumeGrown e -> VolumeChanges.grown(tables, e);
             case Event.VolumePublished e -> VolumeChanges.published(tables, e);
+            case Event.RemoteChanged e -> ReplicationChanges.remote(tables, e);
+            case Event.ReplicationChanged e -> ReplicationChanges.changed(tables, e);
+            case Event.ReplicationDeleted e -> ReplicationChanges.deleted(tables, e);
+            case Event.IdleRecorded e -> ReplicationChanges.idle(tables, e);
             case Event.SnapshotLabelled e -> SnapshotChanges.labelled(tables, e);
             case Event.SnapshotPublished e -> SnapshotChanges.published(tables, e);
             case Event.NvmeAdvertised e -> ServerChanges.nvmeAdvertised(tables, e);

@@ -130,7 +130,7 @@ final class MemberChanges {
         return Optional.of(row.withInSync(members));
     }
 
-    private static Optional<ExtentRow> lossReported(ExtentRow row, long losses) {
+    static Optional<ExtentRow> lossReported(ExtentRow row, long losses) {
         return losses > row.lossesTold() && losses <= row.lossyActivations()
                 ? Optional.of(row.withLossesTold(losses))
                 : Optional.empty();

@@ -88,7 +88,7 @@ final class RewriteChanges {
     /**
      * Counts a rewrite's change of the publications, unless the volume has had a real publication.
      */
-    private static void countChange(Tables tables, VolumeRow before) {
+    static void countChange(Tables tables, VolumeRow before) {
         long changes = before.publications().changes();
         if (tables.rewriteChanges().get(before.id()).orElse(0L) == changes) {
             tables.rewriteChanges().put(before.id(), changes + 1);

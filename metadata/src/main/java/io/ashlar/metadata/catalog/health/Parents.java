@@ -3,7 +3,6 @@ package io.ashlar.metadata.catalog.health;
 import io.ashlar.metadata.catalog.rules.ExtentMembers;
 import io.ashlar.metadata.catalog.rules.MirrorStates;
 import io.ashlar.metadata.catalog.rules.VolumeNames;
-import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.FailureTolerance;
@@ -59,11 +58,10 @@ final class Parents {
             found =
                     snapshot.cuts().stream()
                                     .anyMatch(cut ->
-                                            mayBeLost(
-                                                    tables.extents()
-                                                            .get(cut.extent())
-                                                            .orElseThrow(),
-                                                    cut))
+                                            tables.extents()
+                                                    .get(cut.extent())
+                                                    .orElseThrow()
+                                                    .mayHaveLost(cut))
                             || snapshot.origin()
                                     .filter(parent -> mayBeLost(parent.key()))
                                     .isPresent();
@@ -96,7 +94,7 @@ final class Parents {
                             ExtentMembers.servers(members.absent()),
                             name));
         }
-        if (mayBeLost(extent, cut)) {
+        if (extent.mayHaveLost(cut)) {
             return Dependency.of(
                     VolumeFault.of(VolumeFault.Kind.PARENT_OVERRIDDEN, List.of(), name));
         }
@@ -105,18 +103,5 @@ final class Parents {
                         ExtentMembers.servers(members.reachable()),
                         1,
                         FailureTolerance.Limit.PARENT));
-    }
-
-    /** Whether an override has taken the extent back to before a snapshot point, or still may. */
-    private static boolean mayBeLost(ExtentRow extent, ExtentCut cut) {
-        // The epoch history merges its oldest entries, which then look like a loss.
-        List<EpochStart> starts =
-                extent.lossesRecorded() ? extent.losses().starts() : extent.history();
-        return extent.overrides().stream().anyMatch(made -> made.epoch() > cut.epoch())
-                && (extent.overridden()
-                        || starts.stream()
-                                .anyMatch(start ->
-                                        start.epoch() > cut.epoch()
-                                                && start.firstSeq() <= cut.seq()));
     }
 }

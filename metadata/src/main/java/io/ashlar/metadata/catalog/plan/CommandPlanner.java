@@ -132,6 +132,16 @@ public final class CommandPlanner {
             case Command.MoveMirrors c -> MovePlans.move(tables, leader, c);
             case Command.DrainDevice c -> MovePlans.drain(tables, leader, c);
             case Command.RenameVolume c -> NamingPlans.rename(tables, leader, c);
+            case Command.SetRemote c -> RemotePlans.set(tables, c);
+            case Command.RemoveRemote c -> RemotePlans.remove(tables, c);
+            case Command.ReportRemote c -> RemotePlans.report(tables, c);
+            case Command.CreateReplication c -> ReplicationPlans.create(tables, leader, c);
+            case Command.ConfigureReplication c -> ReplicationPlans.configure(tables, c);
+            case Command.DeleteReplication c -> ReplicationPlans.delete(tables, c);
+            case Command.ChangeRole c -> RolePlans.change(tables, c);
+            case Command.ServePeer c -> RolePlans.serve(tables, leader, c);
+            case Command.AdvanceReplication c -> ReplicationPlans.advance(tables, leader, c);
+            case Command.RecordIdle c -> ReplicationPlans.idle(tables, c);
             case Command.LabelSnapshot c -> NamingPlans.label(tables, c);
             case Command.SetLabels c -> NamingPlans.label(tables, leader, c);
             case Command.CreateToken c -> TokenPlans.create(tables, leader, c, StorageQuota.NONE);

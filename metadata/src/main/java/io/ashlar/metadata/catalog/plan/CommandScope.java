@@ -15,8 +15,12 @@ import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.replication.RemoteRow;
+import io.ashlar.metadata.model.replication.ReplicationRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -164,6 +168,24 @@ record CommandScope(Role role, List<String> names, String text) {
                                     .stream()
                                     .toList(),
                             "");
+            case Command.SetRemote c -> admin("remote " + c.name() + " was set");
+            case Command.RemoveRemote c -> admin("remote " + c.name() + " was removed");
+            case Command.CreateReplication c when !c.replica() ->
+                    new CommandScope(
+                            Role.VOLUMES,
+                            Stream.concat(Stream.of(c.name()), c.volumes().stream()).toList(),
+                            "replication group " + c.name() + " was created");
+            case Command.ConfigureReplication c -> group(tables, c.name(), "was changed");
+            case Command.DeleteReplication c -> group(tables, c.name(), "was deleted");
+            case Command.ChangeRole c ->
+                    group(
+                            tables,
+                            c.name(),
+                            "was asked to "
+                                    + c.change().name().toLowerCase(Locale.ROOT).replace('_', '-'));
+            case Command.ServePeer c ->
+                    new CommandScope(
+                            Role.REPLICATION, List.of(RemoteRow.tokenPrefix(c.remote())), "");
             case Command.SetSelector c -> admin("selector " + Labels.text(c.labels()) + " was set");
             case Command.RemoveSelector c -> admin("selector " + c.id() + " was removed");
             case Command.ApplySelectors() -> admin("");
@@ -248,6 +270,19 @@ record CommandScope(Role role, List<String> names, String text) {
 
     private static List<VolumeId> ids(TablesView tables, List<String> names) {
         return names.stream().flatMap(name -> tables.names().get(name).stream()).toList();
+    }
+
+    /** The prefix must cover the group's name and all its volumes. */
+    private static CommandScope group(TablesView tables, String name, String change) {
+        return new CommandScope(
+                        Role.VOLUMES, List.of(name), "replication group " + name + " " + change)
+                .and(
+                        tables,
+                        tables
+                                .table(Schema.REPLICATIONS)
+                                .get(name)
+                                .map(ReplicationRow::volumes)
+                                .stream());
     }
 
     private static CommandScope admin(String text) {

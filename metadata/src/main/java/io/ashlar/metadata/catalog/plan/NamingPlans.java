@@ -23,7 +23,9 @@ import io.ashlar.metadata.model.SnapshotLabels;
 import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.table.TablesView;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -158,9 +160,10 @@ final class NamingPlans {
 
     /** Checks the labels that a user sets. */
     static void checkLabels(Map<String, String> labels) {
-        if (labels.containsKey(RewriteRow.LABEL)) {
-            throw new Refusal(
-                    ErrorCode.INVALID, "the label '" + RewriteRow.LABEL + "' is reserved");
+        for (String reserved : List.of(RewriteRow.LABEL, ReplicationRow.LABEL)) {
+            if (labels.containsKey(reserved)) {
+                throw new Refusal(ErrorCode.INVALID, "the label '" + reserved + "' is reserved");
+            }
         }
         checkLimits(labels);
     }

@@ -8,6 +8,7 @@ import io.ashlar.metadata.catalog.plan.Decision.Answered;
 import io.ashlar.metadata.catalog.plan.Decision.Proposed;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.RewriteRule;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.catalog.rules.Views;
@@ -17,6 +18,7 @@ import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 import java.util.Optional;
@@ -63,6 +65,10 @@ final class RewritePlans {
 
     private static void checkFirst(
             TablesView tables, LeaderView leader, VolumeRow volume, RewriteRow wanted) {
+        ReplicationRule.fenced(tables, volume.id())
+                .ifPresent(reason -> {
+                    throw new Refusal(ErrorCode.IN_USE, reason);
+                });
         if (!volume.publications().rows().isEmpty()) {
             throw new Refusal(
                     ErrorCode.IN_USE,
@@ -195,11 +201,13 @@ final class RewritePlans {
     static void checkPublication(TablesView tables, Command.PublishVolume c) {
         tables.names()
                 .get(c.volume())
-                .flatMap(volume -> RewriteRule.busy(tables, volume))
+                .flatMap(volume ->
+                        RewriteRule.busy(tables, volume)
+                                .or(() -> ReplicationRule.fenced(tables, volume)))
                 .ifPresent(reason -> {
                     throw new Refusal(ErrorCode.IN_USE, reason);
                 });
-        if (c.node().equals(RewriteRow.NODE)) {
+        if (c.node().equals(RewriteRow.NODE) || c.node().equals(ReplicationRow.NODE)) {
             throw new Refusal(
                     ErrorCode.INVALID, "the node name '%s' is reserved".formatted(c.node()));
         }

@@ -13,9 +13,11 @@ import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Validates the commands that create or revoke an API token, and turns them into log events. */
@@ -70,7 +72,14 @@ final class TokenPlans {
         if (!HASH.matcher(c.hash()).matches()) {
             throw invalid("a token's hash must be 64 lower-case hexadecimal digits");
         }
-        if (!c.prefix().isEmpty()) {
+        Optional<String> remote = RemoteRow.ofTokenPrefix(c.prefix());
+        if (remote.isPresent() != (c.role() == Role.REPLICATION)) {
+            throw invalid(
+                    "the role replication needs --remote instead of --prefix, and no other role takes --remote");
+        }
+        if (remote.isPresent()) {
+            VolumePlans.checkName("remote", remote.get());
+        } else if (!c.prefix().isEmpty()) {
             VolumePlans.checkName("the prefix of a volume", c.prefix());
         }
         if (c.quota().bytes() < 0

@@ -126,6 +126,7 @@ public final class Problems {
         problems.addAll(InterruptedRewrites.find(tables, leader));
         problems.addAll(ScheduleProblems.find(tables, leader.nowMillis()));
 
+        problems.addAll(ReplicationProblems.find(tables, leader.clockMillis()));
         problems.addAll(CertificateProblems.find(tables, leader));
         problems.addAll(TokenExpiry.find(tables, leader.clockMillis()));
         problems.addAll(FillingDevices.find(tables, leader));

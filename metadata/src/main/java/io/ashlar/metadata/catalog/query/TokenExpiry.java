@@ -4,6 +4,7 @@ import io.ashlar.common.config.Period;
 import io.ashlar.common.id.ObjectNames;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
 import java.util.Comparator;
@@ -89,7 +90,9 @@ final class TokenExpiry {
     private static String options(TokenRow token) {
         return " --role "
                 + token.role().name().toLowerCase(Locale.ROOT)
-                + (token.prefix().isEmpty() ? "" : " --prefix " + token.prefix())
+                + RemoteRow.ofTokenPrefix(token.prefix())
+                        .map(remote -> " --remote " + remote)
+                        .orElse(token.prefix().isEmpty() ? "" : " --prefix " + token.prefix())
                 + limit("--quota-bytes", token.quota().bytes())
                 + limit("--quota-volumes", token.quota().volumes())
                 + limit("--quota-stored", token.limits().storedBytes())

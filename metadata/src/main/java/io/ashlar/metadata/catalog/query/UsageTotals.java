@@ -10,6 +10,7 @@ import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.PrefixUsage;
+import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.Usage;
@@ -31,7 +32,10 @@ final class UsageTotals {
 
     /** Starts the totals of a prefix, and of the longer prefixes that tokens have. */
     UsageTotals(TablesView tables, String selected) {
-        tokens = tables.tokens().rows();
+        tokens =
+                tables.tokens().rows().stream()
+                        .filter(token -> token.role() != Role.REPLICATION)
+                        .toList();
         prefixes.put(selected, new SpaceTotal());
         tokens.stream()
                 .map(TokenRow::prefix)

@@ -8,15 +8,16 @@ import io.ashlar.metadata.model.Hold;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Checks every event against the rewrites and holds, so that no command needs a check of its own.
- * The leader checks an event when it plans it. Every peer checks it again when it applies it,
- * because a rewrite or a hold may have begun in between.
+ * Checks every event against the rewrites, replication groups and holds, so that no command needs a
+ * check of its own. The leader checks an event when it plans it. Every peer checks it again when it
+ * applies it, because a rewrite or a hold may have begun in between.
  */
 public final class Conflicts {
 
@@ -25,7 +26,7 @@ public final class Conflicts {
     /** Returns the refusal of an event that is being planned, if it conflicts. */
     public static Optional<Answer.Rejected> whenPlanned(
             TablesView tables, Event event, long nowMillis) {
-        return rewritten(tables, event)
+        return inUse(tables, event)
                 .or(() ->
                         holds(tables, event, HoldRule.at(tables, nowMillis))
                                 .findFirst()
@@ -38,21 +39,53 @@ public final class Conflicts {
      * process's hold does not prevent a requested deletion here.
      */
     public static Optional<Answer.Rejected> whenApplied(TablesView tables, Event event) {
-        return rewritten(tables, event)
+        return inUse(tables, event)
                 .or(() ->
                         holds(tables, event, HoldRule.withoutClock(tables))
                                 .filter(hold ->
                                         hold.kind() == Hold.Kind.REWRITE
+                                                || hold.kind() == Hold.Kind.REPLICATION
                                                 || hold.kind() == Hold.Kind.PROCESS)
                                 .findFirst()
                                 .map(HoldRule::refusal));
     }
 
-    private static Optional<Answer.Rejected> rewritten(TablesView tables, Event event) {
-        return needsWholeVolume(tables, event)
-                .flatMap(volume -> RewriteRule.busy(tables, volume).stream())
+    private static Optional<Answer.Rejected> inUse(TablesView tables, Event event) {
+        return Stream.concat(
+                        needsWholeVolume(tables, event)
+                                .flatMap(volume -> RewriteRule.busy(tables, volume).stream()),
+                        replicated(tables, event))
                 .findFirst()
                 .map(reason -> new Answer.Rejected(ErrorCode.IN_USE, reason));
+    }
+
+    /** Returns the reasons why the event would expose or disturb a replication group. */
+    private static Stream<String> replicated(TablesView tables, Event event) {
+        return switch (event) {
+            case Event.VolumeDeleted e -> inGroup(tables, e.volume());
+            case Event.VolumeLabelled e
+                    when !Objects.equals(
+                            e.expected().get(ReplicationRow.LABEL),
+                            e.next().get(ReplicationRow.LABEL)) ->
+                    inGroup(tables, e.volume());
+            case Event.VolumeRenamed _ -> Stream.empty();
+            case Event.VolumeGrown e
+                    when ReplicationRule.needsSize(tables, e.volume(), e.sizeBytes()) ->
+                    Stream.empty();
+            case Event.RewriteStarted e ->
+                    ReplicationRule.fenced(tables, e.row().volume()).stream();
+            default ->
+                    needsWholeVolume(tables, event)
+                            .flatMap(volume -> ReplicationRule.fenced(tables, volume).stream());
+        };
+    }
+
+    private static Stream<String> inGroup(TablesView tables, VolumeId volume) {
+        return ReplicationRule.groupOf(tables, volume)
+                .map(row ->
+                        "volume '%s' is in replication group '%s': see 'ashlar replication delete'"
+                                .formatted(Views.name(tables, volume), row.name()))
+                .stream();
     }
 
     /** Returns the volumes whose rewrite the event would expose or disturb. */
@@ -112,6 +145,10 @@ public final class Conflicts {
      */
     public static Optional<Answer.Rejected> ofDeletion(
             TablesView tables, VolumeId volume, boolean keepSnapshots, long nowMillis) {
+        Optional<String> replicated = inGroup(tables, volume).findAny();
+        if (replicated.isPresent()) {
+            return replicated.map(reason -> new Answer.Rejected(ErrorCode.IN_USE, reason));
+        }
         if (tables.rewrites().get(volume).filter(row -> row.running(nowMillis)).isPresent()) {
             return RewriteRule.busy(tables, volume)
                     .map(reason -> new Answer.Rejected(ErrorCode.HELD, reason));

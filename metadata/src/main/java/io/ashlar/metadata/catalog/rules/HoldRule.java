@@ -66,9 +66,15 @@ public final class HoldRule {
         return preventing(snapshot, deletion).isEmpty();
     }
 
+    /** Whether anything but its replication group keeps a snapshot from expiring. */
+    public boolean neededBeyondReplication(SnapshotRow snapshot) {
+        return preventing(snapshot, Deletion.RETENTION).stream()
+                .anyMatch(hold -> hold.kind() != Hold.Kind.REPLICATION);
+    }
+
     private static boolean prevents(Hold hold, Deletion deletion) {
         return switch (hold.kind()) {
-            case REWRITE -> true;
+            case REWRITE, REPLICATION -> true;
             case PROCESS -> hold.active() || deletion != Deletion.REQUESTED;
             // A user can end these by deleting the volume, or the published snapshot.
             case BACKUP_SCHEDULE, PUBLICATION -> deletion != Deletion.REQUESTED;
@@ -109,6 +115,15 @@ public final class HoldRule {
                                         "",
                                         "the " + row.source().description(),
                                         nowMillis.stream().anyMatch(row::running))));
+        ReplicationRule.holding(tables, snapshot)
+                .ifPresent(row ->
+                        holds.add(
+                                new Hold(
+                                        name,
+                                        Hold.Kind.REPLICATION,
+                                        "",
+                                        "replication group " + row.name(),
+                                        true)));
         for (HoldRow row : placed()) {
             if (row.snapshot().equals(snapshot.key())) {
                 holds.add(
@@ -156,9 +171,12 @@ public final class HoldRule {
      */
     public static Answer.Rejected refusal(Hold hold) {
         String remedy =
-                hold.kind() == Hold.Kind.REWRITE
-                        ? "finish or undo that first, see 'ashlar rewrite list'"
-                        : "wait until that ends, or see 'ashlar hold list'";
+                switch (hold.kind()) {
+                    case REWRITE -> "finish or undo that first, see 'ashlar rewrite list'";
+                    case REPLICATION -> "keep fewer points with 'ashlar replication set'";
+                    case PROCESS, BACKUP_SCHEDULE, PUBLICATION, CLONE ->
+                            "wait until that ends, or see 'ashlar hold list'";
+                };
         return new Answer.Rejected(
                 hold.kind() == Hold.Kind.PROCESS && hold.active()
                         ? ErrorCode.HELD

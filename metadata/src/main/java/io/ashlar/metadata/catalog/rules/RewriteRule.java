@@ -12,6 +12,8 @@ import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.replication.ExtentReservation;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.HashMap;
 import java.util.List;
@@ -39,7 +41,10 @@ public final class RewriteRule {
                 nowMillis);
     }
 
-    /** Returns the space that rewrites have reserved, whether they run or are interrupted. */
+    /**
+     * Returns the space that rewrites and transfers to replicas have reserved, whether they run or
+     * are interrupted.
+     */
     public static Map<MirrorId, Reservation> reservations(TablesView tables) {
         Map<MirrorId, Reservation> reservations = new HashMap<>();
         for (RewriteRow row : tables.rewrites().rows()) {
@@ -55,6 +60,17 @@ public final class RewriteRule {
                 }
             }
         }
+        tables.table(Schema.REPLICA_SPACE)
+                .scan((extent, row) ->
+                        tables.extents()
+                                .get(extent)
+                                .orElseThrow()
+                                .mirrors()
+                                .forEach(mirror ->
+                                        reservations.put(
+                                                mirror,
+                                                new Reservation(
+                                                        row.totalBytes(), row.remainingBytes()))));
         return reservations;
     }
 
@@ -63,6 +79,10 @@ public final class RewriteRule {
         return tables.rewrites()
                 .get(extent.volume())
                 .map(row -> row.progress().reservation(extent.index()).remainingBytes())
+                .or(() ->
+                        tables.table(Schema.REPLICA_SPACE)
+                                .get(extent.id())
+                                .map(ExtentReservation::remainingBytes))
                 .orElse(0L);
     }
 

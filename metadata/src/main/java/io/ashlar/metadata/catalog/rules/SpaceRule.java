@@ -15,6 +15,7 @@ import io.ashlar.metadata.model.ServerReport.DeviceSpace;
 import io.ashlar.metadata.model.SpaceDemand;
 import io.ashlar.metadata.model.SpaceLimits;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.replication.ExtentReservation;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Decides what space background work may take. Work may start on a device if its reported free
@@ -62,15 +64,15 @@ public final class SpaceRule {
     private final Map<VolumeId, Long> grantedFlattens = new HashMap<>();
     private final Map<VolumeId, String> waitingFlattens = new TreeMap<>();
 
-    /** Counts all reservations except that of the {@code asking} volume's rewrite. */
-    private SpaceRule(TablesView tables, LeaderView leader, Optional<VolumeRow> asking) {
+    /** Counts all reservations except those of the {@code asking} extents. */
+    private SpaceRule(TablesView tables, LeaderView leader, Set<ExtentId> asking) {
         this.tables = tables;
         this.sizes = new ReportedSizes(tables, leader.reports());
         for (ServerReport report : leader.reports().values()) {
             report.devices().forEach(space -> spaces.put(space.device(), space));
         }
         if (!spaces.isEmpty()) {
-            reserveRewrites(Set.copyOf(asking.map(VolumeRow::extents).orElse(List.of())));
+            reserveRewrites(asking);
             DrillRule.running(tables)
                     .forEach(drill -> drill.volume().ifPresent(this::reserveDrill));
             tables.unsettled()
@@ -87,7 +89,7 @@ public final class SpaceRule {
 
     /** Finds the reservations of all work in flight. */
     public static SpaceRule of(TablesView tables, LeaderView leader) {
-        return new SpaceRule(tables, leader, Optional.empty());
+        return new SpaceRule(tables, leader, Set.of());
     }
 
     /** Whether a device has so little free space that scheduled snapshots are deleted. */
@@ -112,11 +114,38 @@ public final class SpaceRule {
      */
     public static Optional<String> shortage(
             TablesView tables, LeaderView leader, VolumeRow volume, List<Long> bytesByExtent) {
-        SpaceRule rule = new SpaceRule(tables, leader, Optional.of(volume));
-        return rule.byDevice(volume, bytesByExtent).entrySet().stream()
-                .filter(need -> !rule.fits(need.getKey(), need.getValue()))
+        SpaceRule rule = new SpaceRule(tables, leader, Set.copyOf(volume.extents()));
+        return rule.shortage(rule.byDevice(volume, bytesByExtent));
+    }
+
+    /**
+     * Returns the reason if the devices cannot take the reservations of a replica, which may span
+     * several volumes.
+     */
+    public static Optional<String> shortage(
+            TablesView tables, LeaderView leader, List<ExtentReservation> wanted) {
+        SpaceRule rule =
+                new SpaceRule(
+                        tables,
+                        leader,
+                        wanted.stream().map(ExtentReservation::extent).collect(Collectors.toSet()));
+        Map<DeviceId, Long> needs = new LinkedHashMap<>();
+        for (ExtentReservation each : wanted) {
+            tables.extents()
+                    .get(each.extent())
+                    .orElseThrow()
+                    .mirrors()
+                    .forEach(mirror ->
+                            needs.merge(rule.deviceOf(mirror), each.remainingBytes(), Long::sum));
+        }
+        return rule.shortage(needs);
+    }
+
+    private Optional<String> shortage(Map<DeviceId, Long> needs) {
+        return needs.entrySet().stream()
+                .filter(need -> !fits(need.getKey(), need.getValue()))
                 .findFirst()
-                .map(need -> rule.describe(need.getKey(), need.getValue()));
+                .map(need -> describe(need.getKey(), need.getValue()));
     }
 
     private void reserveRewrites(Set<ExtentId> except) {

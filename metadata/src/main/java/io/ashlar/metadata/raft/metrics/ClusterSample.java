@@ -17,6 +17,8 @@ import io.ashlar.metadata.model.MirrorMove;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
+import io.ashlar.metadata.model.replication.ReplicationRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +59,10 @@ record ClusterSample(
         @Meaning("Paths on which an NVMe host with a secret has not authenticated.")
                 int nvmePathsUnauthenticated,
         @Meaning("Live servers with an NVMe address whose paths are unknown.")
-                int nvmeServersUnreported) {
+                int nvmeServersUnreported,
+        @Meaning("Replication groups, in any role.") int replicationGroups,
+        @Meaning("The age of the content of the replica that is furthest behind.")
+                double replicationLagSeconds) {
 
     static ClusterSample of(TablesView tables, GroupState group) {
         List<ServerRow> servers = tables.servers().rows();
@@ -75,6 +80,7 @@ record ClusterSample(
                 .scan((id, _) ->
                         tables.extents().get(id).flatMap(ExtentRow::move).ifPresent(moves::add));
         HostHealth hosts = status.hosts();
+        List<ReplicationRow> groups = tables.table(Schema.REPLICATIONS).rows();
         return new ClusterSample(
                 tables.tally().volumes(),
                 health.degraded().size(),
@@ -103,7 +109,13 @@ record ClusterSample(
                 hosts.connectedPaths(),
                 hosts.missingPaths(),
                 hosts.unauthenticatedPaths(),
-                hosts.unreportedServers());
+                hosts.unreportedServers(),
+                groups.size(),
+                groups.stream()
+                                .mapToLong(row -> row.lagMillis(group.observed().nowMillis()))
+                                .max()
+                                .orElse(0)
+                        / 1e3);
     }
 
     private static int degradedByMaintenance(TablesView tables, Set<VolumeId> degraded) {

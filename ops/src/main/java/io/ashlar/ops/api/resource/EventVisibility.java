@@ -27,6 +27,8 @@ final class EventVisibility {
             case MIRROR_LEFT, MIRROR_RETURNED, MIRROR_MOVED, MOVE_CANCELLED -> Optional.of(row);
             case SNAPSHOT_DELETED, SNAPSHOT_GAVE_WAY, API_REQUEST -> Optional.of(row);
             case DRILL_SUCCEEDED, DRILL_FAILED -> withoutText(row);
+            case REPLICATION_CHANGED ->
+                    Optional.of(row).filter(_ -> row.other().startsWith(token.prefix()));
             case SELECTOR_UNMATCHED -> withoutText(row);
             case REWRITE_STARTED, REWRITE_ENDED -> withoutText(row);
             case SNAPSHOT_FAILED, SCHEDULE_FAILED, OVERRIDDEN -> withoutText(row);

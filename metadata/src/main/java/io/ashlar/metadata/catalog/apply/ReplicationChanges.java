@@ -1,0 +1,247 @@
+package io.ashlar.metadata.catalog.apply;
+
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.catalog.rules.HoldRule;
+import io.ashlar.metadata.catalog.rules.ReplicationRule;
+import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.SnapshotGroup;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.replication.GroupRole;
+import io.ashlar.metadata.model.replication.RemoteRow;
+import io.ashlar.metadata.model.replication.ReplicatedVolume;
+import io.ashlar.metadata.model.replication.ReplicationPoint;
+import io.ashlar.metadata.model.replication.ReplicationRow;
+import io.ashlar.metadata.model.replication.ReplicationState;
+import io.ashlar.metadata.model.replication.ReplicationView;
+import io.ashlar.metadata.table.Schema;
+import io.ashlar.metadata.table.Table;
+import io.ashlar.metadata.table.Tables;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Applies the events of replication. A group's row changes together with its volumes' labels,
+ * publications, snapshots and reservations.
+ */
+final class ReplicationChanges {
+    private static final ApplyResult DONE = new ApplyResult.Applied(new Answer.Done());
+
+    private ReplicationChanges() {}
+
+    static ApplyResult remote(Tables tables, Event.RemoteChanged e) {
+        Table<String, RemoteRow> remotes = tables.table(Schema.REMOTES);
+        if (!remotes.get(e.name()).equals(e.expected())) {
+            return new ApplyResult.Stale("remote '" + e.name() + "' changed");
+        }
+        e.next().ifPresentOrElse(row -> remotes.put(e.name(), row), () -> remotes.remove(e.name()));
+        return DONE;
+    }
+
+    static ApplyResult changed(Tables tables, Event.ReplicationChanged e) {
+        ReplicationRow row = e.row();
+        Optional<ReplicationRow> before = tables.table(Schema.REPLICATIONS).get(row.name());
+        if (!before.map(old -> old.id().equals(row.id()) && old.version() + 1 == row.version())
+                        .orElse(row.version() == 0)
+                || ReplicationRule.obstacle(tables, before, row).isPresent()
+                || ReplicationRule.losses(tables, row) != e.losses()) {
+            return new ApplyResult.Stale(
+                    "replication group '" + row.name() + "' or its volumes changed");
+        }
+        ReplicationState old =
+                before.map(ReplicationRow::state).orElse(ReplicationState.of(GroupRole.PRIMARY));
+        ReplicationState state = row.state();
+        if (before.isEmpty()) {
+            setMembership(tables, row, true);
+        }
+        // After a forced promotion, an older point may be the only good data.
+        before.ifPresent(previous ->
+                release(
+                        tables,
+                        previous,
+                        state.role() == GroupRole.PRIMARY && state.forced()
+                                ? Stream.concat(old.points().stream(), state.held().stream())
+                                        .toList()
+                                : state.held()));
+        if (old.content() == ReplicationState.Content.MIXED && state.content() != old.content()) {
+            endLossReports(tables, row);
+        }
+        boolean fenced = state.role() != GroupRole.PRIMARY;
+        if (fenced != (old.role() != GroupRole.PRIMARY)
+                || (fenced && state.fence() != old.fence())) {
+            publish(tables, row, fenced);
+        }
+        state.reserved()
+                .forEach(space -> tables.table(Schema.REPLICA_SPACE).put(space.extent(), space));
+        tables.table(Schema.REPLICATIONS)
+                .put(
+                        row.name(),
+                        row.with(
+                                state.withPending(
+                                        state.pending()
+                                                .map(point ->
+                                                        point.id() == 0
+                                                                ? request(tables, row, point)
+                                                                : point))));
+        return DONE;
+    }
+
+    /**
+     * A complete point has replaced any lost writes, so no client's flush needs to fail for them.
+     */
+    private static void endLossReports(Tables tables, ReplicationRow row) {
+        ReplicationRule.extents(tables, row)
+                .forEach(extent ->
+                        MemberChanges.lossReported(extent, extent.lossyActivations())
+                                .ifPresent(next -> tables.extents().put(next.id(), next)));
+    }
+
+    private static void setMembership(Tables tables, ReplicationRow row, boolean member) {
+        for (VolumeRow volume : ReplicationRule.volumes(tables, row)) {
+            Map<String, String> labels = new HashMap<>(volume.labels());
+            if (member) {
+                labels.put(ReplicationRow.LABEL, row.name());
+                tables.table(Schema.REPLICATED)
+                        .put(volume.id(), new ReplicatedVolume(row.name(), 0, 0, 0));
+            } else {
+                labels.remove(ReplicationRow.LABEL);
+                tables.table(Schema.REPLICATED).remove(volume.id());
+            }
+            tables.volumes().put(volume.id(), volume.withLabels(labels));
+        }
+    }
+
+    /** A fenced volume always has a publication, because an empty list would admit every client. */
+    private static void publish(Tables tables, ReplicationRow row, boolean fenced) {
+        for (VolumeRow volume : ReplicationRule.volumes(tables, row)) {
+            Publications none = new Publications(volume.publications().changes(), List.of());
+            tables.volumes()
+                    .put(
+                            volume.id(),
+                            volume.published(
+                                    fenced
+                                            ? none.with(ReplicationRow.NODE, false, false)
+                                            : none.empty()));
+            tables.table(Schema.REPLICATED)
+                    .put(
+                            volume.id(),
+                            new ReplicatedVolume(row.name(), volume.lease().epoch(), 0, 0));
+            RewriteChanges.countChange(tables, volume);
+        }
+    }
+
+    /**
+     * Ends a row's reservations, and deletes its points except {@code kept}. Snapshots that are
+     * diverged or still read become the user's.
+     */
+    private static void release(Tables tables, ReplicationRow row, List<ReplicationPoint> kept) {
+        row.state()
+                .reserved()
+                .forEach(space -> tables.table(Schema.REPLICA_SPACE).remove(space.extent()));
+        for (ReplicationPoint point : row.state().held()) {
+            if (kept.contains(point)
+                    || (point.kind() == ReplicationPoint.Kind.DIVERGED
+                            && (row.state().points().contains(point)
+                                    || ReplicationRule.stage(tables, row)
+                                            == ReplicationView.Stage.READY))) {
+                continue;
+            }
+            for (SnapshotRow listed : ReplicationRule.snapshots(tables, row, point)) {
+                // Deleting a planned snapshot deletes the rest of its group.
+                tables.snapshots()
+                        .get(listed.key())
+                        .filter(snapshot ->
+                                !HoldRule.withoutClock(tables).neededBeyondReplication(snapshot))
+                        .ifPresent(snapshot -> CloneReferences.delete(tables, snapshot));
+            }
+        }
+    }
+
+    /** Plans a point's snapshots. It skips the ids whose name a user has taken. */
+    private static ReplicationPoint request(
+            Tables tables, ReplicationRow row, ReplicationPoint wanted) {
+        Set<String> taken =
+                row.volumes().stream()
+                        .flatMap(id -> Views.namedSnapshots(tables, id).stream())
+                        .map(SnapshotRow::name)
+                        .collect(Collectors.toSet());
+        ReplicationPoint point =
+                new ReplicationPoint(
+                        tables.cluster().next().nextVolume(), wanted.kind(), wanted.atMillis());
+        while (taken.contains(point.name())) {
+            tables.putCluster(tables.cluster().withNext(tables.cluster().next().afterSnapshots(1)));
+            point = new ReplicationPoint(point.id() + 1, point.kind(), point.atMillis());
+        }
+        List<SnapshotRow> snapshots = new ArrayList<>();
+        for (VolumeRow volume : ReplicationRule.volumes(tables, row)) {
+            SnapshotRow snapshot =
+                    new SnapshotRow(
+                                    point.snapshot(snapshots.size()),
+                                    volume.id(),
+                                    point.name(),
+                                    volume.sizeBytes(),
+                                    point.atMillis(),
+                                    List.of())
+                            .withOrigin(volume.origin());
+            // Only a primary has writers that must be paused together.
+            snapshots.add(
+                    point.kind() == ReplicationPoint.Kind.OFFERED && row.volumes().size() > 1
+                            ? snapshot.inGroup(
+                                    new SnapshotGroup(
+                                            point.snapshot(0),
+                                            row.volumes().size(),
+                                            SnapshotGroup.Stage.PLANNED,
+                                            0))
+                            : snapshot);
+        }
+        SnapshotChanges.put(tables, snapshots);
+        return point;
+    }
+
+    static ApplyResult deleted(Tables tables, Event.ReplicationDeleted e) {
+        Optional<ReplicationRow> found =
+                tables.table(Schema.REPLICATIONS)
+                        .get(e.name())
+                        .filter(row -> row.id().equals(e.id()) && row.version() == e.version());
+        if (found.isEmpty()) {
+            return new ApplyResult.Stale("replication group '" + e.name() + "' changed");
+        }
+        ReplicationRow row = found.get();
+        release(tables, row, List.of());
+        if (row.state().role() == GroupRole.DEMOTED) {
+            publish(tables, row, false);
+        }
+        setMembership(tables, row, false);
+        tables.table(Schema.REPLICATIONS).remove(row.name());
+        if (e.volumes()) {
+            row.volumes()
+                    .forEach(id ->
+                            CloneReferences.delete(
+                                    tables,
+                                    tables.volumes().get(id).orElseThrow(),
+                                    /* keepSnapshots= */ true));
+        }
+        return DONE;
+    }
+
+    static ApplyResult idle(Tables tables, Event.IdleRecorded e) {
+        Optional<ReplicatedVolume> entry = tables.table(Schema.REPLICATED).get(e.volume());
+        if (entry.isEmpty()) {
+            return new ApplyResult.Stale("volume " + e.volume() + " is no longer replicated");
+        }
+        tables.table(Schema.REPLICATED)
+                .put(
+                        e.volume(),
+                        new ReplicatedVolume(
+                                entry.get().group(), entry.get().fencedIn(), e.epoch(), e.seqs()));
+        return DONE;
+    }
+}

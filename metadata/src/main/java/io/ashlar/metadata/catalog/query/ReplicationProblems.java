@@ -1,0 +1,99 @@
+package io.ashlar.metadata.catalog.query;
+
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.replication.RemoteRow;
+import io.ashlar.metadata.model.replication.ReplicationRow;
+import io.ashlar.metadata.table.Schema;
+import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Describes the replication groups and remotes that would not protect their volumes now. */
+final class ReplicationProblems {
+    private static final int MAX_LISTED = 10;
+
+    private ReplicationProblems() {}
+
+    static List<Problem> find(TablesView tables, long nowMillis) {
+        List<ReplicationRow> groups = tables.table(Schema.REPLICATIONS).rows();
+        List<Problem> problems = new ArrayList<>();
+        groups.stream()
+                .filter(ReplicationRow::isSplit)
+                .limit(MAX_LISTED)
+                .map(ReplicationProblems::split)
+                .forEach(problems::add);
+        groups.stream()
+                .filter(row -> !row.isSplit() && row.isLate(nowMillis))
+                .sorted(Comparator.comparingLong(row -> -row.lagMillis(nowMillis)))
+                .limit(MAX_LISTED)
+                .forEach(row -> problems.add(late(tables, row, nowMillis)));
+        Set<String> missing =
+                groups.stream()
+                        .map(ReplicationRow::remote)
+                        .collect(Collectors.toCollection(TreeSet::new));
+        for (RemoteRow remote : tables.table(Schema.REMOTES).rows()) {
+            missing.remove(remote.name());
+            String failure = withoutRunner(tables).orElse(remote.failure());
+            if (!failure.isEmpty()) {
+                problems.add(
+                        new Problem(
+                                Problem.REMOTE,
+                                remote.name(),
+                                "replication from remote '%s' fails: %s"
+                                        .formatted(remote.name(), failure)));
+            }
+        }
+        missing.forEach(name ->
+                problems.add(
+                        new Problem(
+                                Problem.REMOTE,
+                                name,
+                                "this cluster cannot pull from remote '%s', which a failback needs: see 'ashlar remote add --help'"
+                                        .formatted(name))));
+        return problems;
+    }
+
+    private static Optional<String> withoutRunner(TablesView tables) {
+        return Optional.of("no runner is alive; start 'ashlar runner'")
+                .filter(_ -> tables.runners().rows().isEmpty());
+    }
+
+    private static Problem split(ReplicationRow row) {
+        return new Problem(
+                Problem.SPLIT_BRAIN,
+                row.name(),
+                "replication group '%s' has a split brain, because this cluster and remote '%s' have both been its primary: on the side that gives way, run 'ashlar replication rejoin %s'"
+                        .formatted(row.name(), row.remote(), row.name()));
+    }
+
+    private static Problem late(TablesView tables, ReplicationRow row, long nowMillis) {
+        String cause =
+                row.state().role().offers()
+                        ? "run 'ashlar status' at remote '" + row.remote() + "'"
+                        : withoutRunner(tables)
+                                .or(() ->
+                                        Optional.of(row.status().failure())
+                                                .filter(text -> !text.isEmpty()))
+                                .orElse(
+                                        "a transfer is in progress; see 'ashlar replication show "
+                                                + row.name()
+                                                + "'");
+        return new Problem(
+                Problem.REPLICATION_LAG,
+                row.name(),
+                "the replica of group '%s' %s %d s, with a period of %s: %s"
+                        .formatted(
+                                row.name(),
+                                row.status().syncedMillis() == 0
+                                        ? "has no point after"
+                                        : "is behind by",
+                                row.lagMillis(nowMillis) / 1000,
+                                row.settings().every(),
+                                cause));
+    }
+}

@@ -1,0 +1,96 @@
+package io.ashlar.metadata.model.replication;
+
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.VolumeRow;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * A group of volumes that is replicated to or from another cluster. Both clusters have it under the
+ * same name and id, with the volumes in the same order.
+ *
+ * @param remote this cluster's name for the other one
+ * @param version the number of changes of the row, for compare-and-set
+ * @param step the number of changes of {@code state}, which a runner's transition must name
+ */
+public record ReplicationRow(
+        String name,
+        UUID id,
+        String remote,
+        List<VolumeId> volumes,
+        ReplicationSettings settings,
+        long createdMillis,
+        long version,
+        long step,
+        ReplicationState state,
+        ReplicationStatus status) {
+
+    /** The only node to which the volumes are published, unless the group is the primary. */
+    public static final String NODE = "ashlar.io/replication";
+
+    /** The label that names a volume's group. */
+    public static final String LABEL = "ashlar.io/replication";
+
+    /** What the devices append to the name of a volume that is published to {@link #NODE}. */
+    public static final String MIRROR_SUFFIX = "+replica";
+
+    public static final int MAX_GROUPS = 2000;
+    public static final int MAX_VOLUMES = 100;
+
+    /** A replica is late after three periods, but no sooner than a minute after one. */
+    private static final long GRACE_MILLIS = 60_000;
+
+    /** Copies the list. */
+    public ReplicationRow {
+        volumes = List.copyOf(volumes);
+    }
+
+    /**
+     * Returns the name in a volume's mirror labels. It marks a replica, whose content may be
+     * incomplete, for a rebuild of lost tables.
+     */
+    public static String nameOnDevices(VolumeRow volume) {
+        return volume.name() + (volume.publications().of(NODE).isPresent() ? MIRROR_SUFFIX : "");
+    }
+
+    /** Returns the next version. */
+    public ReplicationRow next(
+            ReplicationSettings newSettings,
+            ReplicationState newState,
+            ReplicationStatus newStatus) {
+        return new ReplicationRow(
+                name,
+                id,
+                remote,
+                volumes,
+                newSettings,
+                createdMillis,
+                version + 1,
+                step + (newState.equals(state) ? 0 : 1),
+                newState,
+                newStatus);
+    }
+
+    /** Returns the same version with another state. */
+    public ReplicationRow with(ReplicationState other) {
+        return new ReplicationRow(
+                name, id, remote, volumes, settings, createdMillis, version, step, other, status);
+    }
+
+    /** Returns the age of the replica's content, or that of the group before its first point. */
+    public long lagMillis(long nowMillis) {
+        return Math.max(
+                0,
+                nowMillis - (status.syncedMillis() == 0 ? createdMillis : status.syncedMillis()));
+    }
+
+    public boolean isLate(long nowMillis) {
+        long period = settings.every().seconds() * 1000;
+        return lagMillis(nowMillis) > Math.max(3 * period, period + GRACE_MILLIS);
+    }
+
+    /** Whether both clusters may have writes that the other lacks. */
+    public boolean isSplit() {
+        return state.role().offers() && status.peerRole().filter(GroupRole::offers).isPresent();
+    }
+}
