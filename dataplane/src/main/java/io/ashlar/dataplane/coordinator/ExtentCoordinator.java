@@ -201,6 +201,10 @@ final class ExtentCoordinator implements Writes.Listener {
         return state.row();
     }
 
+    long lastSeq() {
+        return writes.lastSeq();
+    }
+
     int mirrorsWanted() {
         return state.policy.mirrors();
     }

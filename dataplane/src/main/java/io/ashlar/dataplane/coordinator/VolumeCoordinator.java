@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.coordinator;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.config.ByteSize;
@@ -24,6 +25,7 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.metadata.model.replication.ReplicationRow;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -114,7 +116,7 @@ public final class VolumeCoordinator {
                     new MirrorLabel(
                             cluster,
                             volume.id(),
-                            volume.name(),
+                            ReplicationRow.nameOnDevices(volume),
                             volume.sizeBytes(),
                             row.id(),
                             row.index(),
@@ -594,5 +596,14 @@ public final class VolumeCoordinator {
     /** Returns the state of every extent. */
     public List<ExtentStatus> status() {
         return extents.stream().map(ExtentCoordinator::status).toList();
+    }
+
+    /**
+     * Returns the sum of the last sequence numbers that the extents have assigned in or before this
+     * epoch.
+     */
+    @Internal
+    public long lastSeqs() {
+        return extents.stream().mapToLong(ExtentCoordinator::lastSeq).sum();
     }
 }

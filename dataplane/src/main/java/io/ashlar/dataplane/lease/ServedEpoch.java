@@ -30,6 +30,7 @@ import io.ashlar.metadata.model.UnreadableRange;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.metadata.model.replication.ReplicationRow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -578,6 +579,20 @@ public final class ServedEpoch {
                             || note instanceof Note.BlockRepaired;
             foundUnreadable |= note instanceof Note.BlockUnreadable;
             watcher.noted(ServedEpoch.this, note);
+        }
+    }
+
+    /**
+     * Tells the metadata group where this epoch has ended, so that replication needs no takeover to
+     * find the volume unchanged.
+     */
+    void reportEnd() {
+        if (row.labels().containsKey(ReplicationRow.LABEL)
+                && row.publications().of(ReplicationRow.NODE).isEmpty()) {
+            context.control()
+                    .submit(
+                            new Command.RecordIdle(volume(), number(), coordinator.lastSeqs()),
+                            _ -> {});
         }
     }
 }

@@ -360,6 +360,7 @@ public final class VolumeHost {
             }
             context.release(id, usedEpoch);
             ended.loseAttachments();
+            ended.reportEnd();
             if (!waiting.isEmpty()) {
                 acquire();
             }

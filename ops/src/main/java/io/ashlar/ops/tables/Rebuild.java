@@ -27,6 +27,7 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.ops.tables.FoundVolume.FoundExtent;
 import io.ashlar.ops.tables.Inventory.Found;
 import io.ashlar.ops.tables.ServerWords.MirrorWords;
@@ -206,12 +207,20 @@ public final class Rebuild {
                     && (id > firstSnapshot || answers.missing() == Missing.SOME)) {
                 reasons.add(MAYBE_CLONE);
             }
-            String name = volume.name();
+            String name = volume.name().replace(ReplicationRow.MIRROR_SUFFIX, "");
+            if (volume.extents().stream()
+                    .flatMap(extent -> extent.mirrors().stream())
+                    .anyMatch(found ->
+                            found.mirror().volumeName().endsWith(ReplicationRow.MIRROR_SUFFIX))) {
+                reasons.add(
+                        "it was a replica, and may have parts of two points: leave it out and replicate it again, or accept it and use only a snapshot of a complete point");
+            }
             if (owners.containsKey(name)) {
+                Long owner = owners.get(name);
                 name = "%s.%s".formatted(name, id);
                 reasons.add(
                         "volume %s, which is newer, has the same name: this one would be recovered as '%s'. After a rename, either may be the one in use"
-                                .formatted(owners.get(volume.name()), name));
+                                .formatted(owner, name));
             }
             boolean acceptable = volume.flaws().isEmpty();
             boolean leftOut = answers.leftOut().contains(id);
