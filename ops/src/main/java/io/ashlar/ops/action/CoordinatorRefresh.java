@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /** Waits until a volume's coordinator has applied a change to the volume's metadata. */
-final class CoordinatorRefresh {
+public final class CoordinatorRefresh {
 
     /**
      * How long to wait for the coordinator. It normally polls its volumes' metadata about once a
@@ -26,7 +26,7 @@ final class CoordinatorRefresh {
      *
      * @param changed the metadata group's answer to the change
      */
-    static VolumeView await(MetadataRequests metadata, VolumeView changed) {
+    public static VolumeView await(MetadataRequests metadata, VolumeView changed) {
         VolumeView now = changed;
         long startNanos = System.nanoTime();
         while (now.volume().outgrown()) {

@@ -62,7 +62,7 @@ public final class VolumeExports {
     }
 
     /** Describes an export of a volume, preferably at its coordinator. */
-    BulkExport export(VolumeRow volume, String name) {
+    public BulkExport export(VolumeRow volume, String name) {
         return export(
                 cluster.volume(volume.name(), volume.id()),
                 name,
@@ -70,7 +70,7 @@ public final class VolumeExports {
     }
 
     /** Attaches to a volume for writing. */
-    BulkClient attach(BulkExport export, VolumeId id) {
+    public BulkClient attach(BulkExport export, VolumeId id) {
         BulkClient client = BulkClient.attach(export, List.of());
         try {
             // Check for lost writes only after attaching, which may cause the takeover that records

@@ -15,6 +15,7 @@ import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.ops.attach.Addresses;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.HostPublicationReport;
@@ -112,7 +113,8 @@ public final class VolumePublication {
                 view.volume().publications().rows().stream()
                         .filter(row ->
                                 !Publications.isHost(row.node())
-                                        && !row.node().equals(RewriteRow.NODE))
+                                        && !row.node().equals(RewriteRow.NODE)
+                                        && !row.node().equals(ReplicationRow.NODE))
                         .toList();
         List<HostPort> addresses = rows.isEmpty() ? List.of() : Addresses.of(view, servers());
         return rows.stream().map(row -> export(row, addresses)).toList();

@@ -1,5 +1,6 @@
 package io.ashlar.ops.backup;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.util.ArrayDeque;
@@ -17,7 +18,8 @@ import java.util.function.Consumer;
  *
  * @param <T> the type of a task's result
  */
-final class Ahead<T> implements AutoCloseable {
+@Internal
+public final class Ahead<T> implements AutoCloseable {
     private record Task<T>(Future<T> result, long bytes) {}
 
     private final ExecutorService threads;
@@ -27,7 +29,7 @@ final class Ahead<T> implements AutoCloseable {
     private final ArrayDeque<Task<T>> inFlight = new ArrayDeque<>();
     private long bytes;
 
-    Ahead(int maxTasks, Consumer<T> use) {
+    public Ahead(int maxTasks, Consumer<T> use) {
         this(Executors.newVirtualThreadPerTaskExecutor(), maxTasks, Long.MAX_VALUE, use);
     }
 
@@ -43,7 +45,7 @@ final class Ahead<T> implements AutoCloseable {
     }
 
     /** Starts a task, first waiting for earlier tasks if the limit is reached. */
-    void add(Callable<T> work) {
+    public void add(Callable<T> work) {
         add(0, work);
     }
 
@@ -70,7 +72,7 @@ final class Ahead<T> implements AutoCloseable {
     }
 
     /** Waits for all tasks. */
-    void finish() {
+    public void finish() {
         while (!inFlight.isEmpty()) {
             take();
         }

@@ -145,7 +145,8 @@ public final class SnapshotCopy {
         }
     }
 
-    private static int write(long at, byte[] data, Target target) {
+    /** Writes data, but frees its blocks of zeros. Returns its length. */
+    public static int write(long at, byte[] data, Target target) {
         int length = data.length;
         int from = 0;
         while (from < length) {

@@ -1,5 +1,6 @@
 package io.ashlar.ops.backup;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -94,7 +95,8 @@ public final class SnapshotSource {
     }
 
     /** Connects a client that reads the snapshot's data. */
-    BulkClient open() {
+    @Internal
+    public BulkClient open() {
         return BulkClient.attach(export, List.of());
     }
 
@@ -125,21 +127,31 @@ public final class SnapshotSource {
 
     /** Reports, in order, the ranges that have changed since an earlier snapshot. */
     public void changes(SnapshotMark since, Consumer<Changed> use) {
-        changesFrom(0, since, use);
+        changesFrom(0, snapshot.sizeBytes(), since, use);
     }
 
-    private void changesFrom(long from, SnapshotMark since, Consumer<Changed> use) {
+    /**
+     * Reports, in order, the changes in a block-aligned part of the snapshot, or without a mark its
+     * allocated ranges.
+     */
+    @Internal
+    public void list(Optional<SnapshotMark> since, long from, long end, Consumer<Changed> use) {
+        since.ifPresentOrElse(
+                mark -> changesFrom(from, end, mark, use), () -> data(from, end, use));
+    }
+
+    private void changesFrom(long from, long end, SnapshotMark since, Consumer<Changed> use) {
         Joined joined = new Joined(use);
         long extentBytes = view.volume().extentBytes();
         int extents = snapshot.cuts().size();
         for (int first = (int) (from / extentBytes);
-                first < extents;
+                first < extents && first * extentBytes < end;
                 first += SnapshotMark.MOST_NAMED) {
             SnapshotMark part = since.part(first, SnapshotMark.MOST_NAMED);
             survey(
                     export,
                     Math.max(from, first * extentBytes),
-                    Math.min(snapshot.sizeBytes(), (first + SnapshotMark.MOST_NAMED) * extentBytes),
+                    Math.min(end, (first + SnapshotMark.MOST_NAMED) * extentBytes),
                     SINCE + part,
                     (at, run) -> {
                         if ((run.flags() & CHANGED) != 0) {
@@ -172,6 +184,7 @@ public final class SnapshotSource {
         Joined joined = new Joined(use);
         changesFrom(
                 from,
+                snapshot.sizeBytes(),
                 since,
                 run -> {
                     takeBelow(run.offset(), beyond, joined::add);

@@ -10,6 +10,7 @@ import io.ashlar.common.time.Backoff;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.raft.RaftMetadataClient;
 import io.ashlar.ops.backup.SharedStores;
+import io.ashlar.ops.replication.Replicator;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -21,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The daemon that runs scheduled backups and restore drills. One thread sends heartbeats to the
- * metadata group and receives job assignments; each run has a thread of its own. Thread-safe.
+ * The daemon that runs scheduled backups, restore drills and replication. One thread sends
+ * heartbeats to the metadata group and receives job assignments; each run has a thread of its own.
+ * Thread-safe.
  */
 public final class Runner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Runner.class);
@@ -52,6 +54,7 @@ public final class Runner implements AutoCloseable {
     private final MetadataClient metadata;
     private final RunnerSessions sessions;
     private final Drills drills;
+    private final Replicator replicator;
     private final Metrics metrics = new Metrics();
     private final Semaphore wake = new Semaphore(0);
     private final CountDownLatch registered = new CountDownLatch(1);
@@ -86,6 +89,7 @@ public final class Runner implements AutoCloseable {
         this.sessions =
                 new RunnerSessions(
                         new RunnerSession(id, name, context, CANCEL_LIMIT, metrics, wake::release));
+        this.replicator = new Replicator(id, client, tls);
         this.drills = new Drills(id, context, stores);
         metrics.show(
                 "runner", name, RunnerReading.class, () -> sessions.reading(stores.unresponsive()));
@@ -107,6 +111,7 @@ public final class Runner implements AutoCloseable {
         Runner runner = new Runner(name, group, tls);
         runner.heartbeats.start();
         runner.drills.start();
+        runner.replicator.start();
         return runner;
     }
 
@@ -182,6 +187,7 @@ public final class Runner implements AutoCloseable {
     public void close() {
         closed = true;
         heartbeats.interrupt();
+        replicator.close();
         try (metrics;
                 metadata) {
             heartbeats.join();

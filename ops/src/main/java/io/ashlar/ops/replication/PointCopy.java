@@ -1,0 +1,247 @@
+package io.ashlar.ops.replication;
+
+import io.ashlar.common.block.Blocks;
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.replication.ExtentReservation;
+import io.ashlar.metadata.model.replication.PointMarks;
+import io.ashlar.metadata.model.replication.PointTransfer;
+import io.ashlar.ops.backup.ExtentBytes;
+import io.ashlar.ops.backup.SnapshotCopy;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntFunction;
+
+/**
+ * Copies a point to a replica's volumes. It copies the union of what the source and the replica
+ * have changed since their common point. One thread uses it, for one transfer.
+ */
+final class PointCopy {
+
+    /**
+     * Above this size, the space for undoing changes is counted exactly, because a large trim may
+     * cover little data.
+     */
+    private static final long ESTIMATED_UNDO_BYTES = 64 << 20;
+
+    private static final long MAX_ZERO_BYTES = 1 << 30;
+
+    /** The most ranges that are kept from counting for copying. Others are listed again. */
+    private static final int MAX_CACHED_RANGES = 32_768;
+
+    /**
+     * One side's point.
+     *
+     * @param since its marks at the common point; empty if there is none
+     */
+    record Side(IntFunction<PointReader> readers, PointMarks marks, Optional<PointMarks> since) {
+
+        ChangeList changes(int volume, long from) {
+            if (since.isEmpty()) {
+                return allocated(volume, from);
+            }
+            return since.get().marks().equals(marks.marks())
+                    ? ChangeList.NONE
+                    : list(volume, Optional.of(since.get().marks().get(volume)), from)
+                            .withoutZerosFrom(since.get().sizes().get(volume));
+        }
+
+        ChangeList allocated(int volume, long from) {
+            return list(volume, Optional.empty(), from);
+        }
+
+        private ChangeList list(int volume, Optional<String> mark, long from) {
+            long size = marks.sizes().get(volume);
+            return from >= size
+                    ? ChangeList.NONE
+                    : readers.apply(volume).changes(mark, from).checked(from, size);
+        }
+    }
+
+    /** How far a transfer is, and the space that it still needs. */
+    record Progress(PointTransfer.Cursor cursor, List<ExtentReservation> reserved) {}
+
+    private record Place(int volume, long offset) {}
+
+    private final Side source;
+    private final Optional<Side> local;
+    private final List<VolumeRow> volumes;
+    private final ReplicaVolumes data;
+    private final Map<Place, ChangeList> cached = new HashMap<>();
+
+    /** {@code local} shows the replica's content, unless that is empty. */
+    PointCopy(Side source, Optional<Side> local, List<VolumeRow> volumes, ReplicaVolumes data) {
+        this.source = source;
+        this.local = local;
+        this.volumes = volumes;
+        this.data = data;
+    }
+
+    private ChangeList changes(Place at) {
+        ChangeList theirs = source.changes(at.volume, at.offset);
+        ChangeList own =
+                local.map(side -> side.changes(at.volume, at.offset)).orElse(ChangeList.NONE);
+        return theirs.union(
+                own.ranges().isEmpty()
+                        ? own
+                        : own.classifiedBy(source.allocated(at.volume, at.offset)));
+    }
+
+    /**
+     * Counts the data, and the space for writing it and for going back to {@code newest}. Returns
+     * empty if nothing differs.
+     */
+    Optional<Progress> plan(Optional<Side> newest) {
+        List<ExtentReservation> reserved = new ArrayList<>();
+        long total = 0;
+        long ranges = 0;
+        for (int volume = 0; volume < volumes.size(); volume++) {
+            ExtentBytes written = new ExtentBytes(volumes.get(volume));
+            ExtentBytes undone = new ExtentBytes(volumes.get(volume));
+            long offset = 0;
+            while (offset != ChangeList.END) {
+                Place at = new Place(volume, offset);
+                ChangeList list = changes(at);
+                ranges += list.ranges().size();
+                if (ranges <= MAX_CACHED_RANGES) {
+                    cached.put(at, list);
+                }
+                addData(list.ranges(), written);
+                newest.ifPresent(point -> addUndo(point, at, list, undone));
+                offset = list.next();
+            }
+            total += written.total();
+            List<Long> needed = written.combine(undone, Long::sum).toList();
+            for (int i = 0; i < needed.size(); i++) {
+                if (needed.get(i) > 0) {
+                    reserved.add(
+                            new ExtentReservation(
+                                    volumes.get(volume).extents().get(i),
+                                    needed.get(i),
+                                    needed.get(i)));
+                }
+            }
+        }
+        return ranges == 0
+                ? Optional.empty()
+                : Optional.of(new Progress(new PointTransfer.Cursor(0, 0, 0, total), reserved));
+    }
+
+    private static void addData(List<ChangedRange> ranges, ExtentBytes sum) {
+        ranges.stream()
+                .filter(ChangedRange::data)
+                .forEach(range -> sum.add(range.offset(), range.length()));
+    }
+
+    private static void addUndo(Side newest, Place at, ChangeList list, ExtentBytes sum) {
+        if (list.bytes() <= ESTIMATED_UNDO_BYTES) {
+            list.ranges().forEach(range -> sum.add(range.offset(), range.length()));
+            return;
+        }
+        long offset = at.offset;
+        while (offset < list.next()) {
+            ChangeList old = list.classifiedBy(newest.allocated(at.volume, offset));
+            addData(old.ranges(), sum);
+            offset = old.next();
+        }
+    }
+
+    /** Copies and flushes the next pieces, which all belong to one volume. */
+    Progress advance(Progress before, long publication, int maxPieces) {
+        PointTransfer.Cursor cursor = before.cursor();
+        Place at = new Place(cursor.volume(), cursor.offset());
+        VolumeRow volume = volumes.get(at.volume);
+        ChangeList list = Optional.ofNullable(cached.remove(at)).orElseGet(() -> changes(at));
+        Deque<ChangedRange> left = new ArrayDeque<>(list.ranges());
+        List<List<ChangedRange>> pieces = new ArrayList<>();
+        while (!left.isEmpty() && pieces.size() < maxPieces) {
+            pieces.add(takePiece(left));
+        }
+        if (!pieces.isEmpty()) {
+            PointReader reader = source.readers().apply(at.volume);
+            try (ReplicaVolumes.Writer writer = data.writer(volume.id(), publication)) {
+                data.runAll(
+                        pieces.stream()
+                                .<Runnable>map(piece -> () -> copy(piece, reader, writer))
+                                .toList());
+                writer.flush();
+            }
+        }
+        // A smaller source can end inside a block, but lists begin only at block boundaries.
+        long next = left.isEmpty() ? list.next() : left.getFirst().offset() & -Blocks.SIZE;
+        if (!left.isEmpty()) {
+            cached.put(new Place(at.volume, next), new ChangeList(List.copyOf(left), list.next()));
+        }
+        ExtentBytes written = new ExtentBytes(volume);
+        pieces.forEach(piece -> addData(piece, written));
+        boolean ended = next == ChangeList.END;
+        return new Progress(
+                new PointTransfer.Cursor(
+                        ended ? at.volume + 1 : at.volume,
+                        ended ? 0 : next,
+                        cursor.doneBytes() + written.total(),
+                        cursor.totalBytes()),
+                less(before.reserved(), volume, written.toList()));
+    }
+
+    private static List<ExtentReservation> less(
+            List<ExtentReservation> reserved, VolumeRow volume, List<Long> written) {
+        Map<ExtentId, Long> used = new HashMap<>();
+        for (int i = 0; i < written.size(); i++) {
+            used.put(volume.extents().get(i), written.get(i));
+        }
+        return reserved.stream()
+                .map(space ->
+                        new ExtentReservation(
+                                space.extent(),
+                                space.totalBytes(),
+                                Math.max(
+                                        0,
+                                        space.remainingBytes()
+                                                - used.getOrDefault(space.extent(), 0L))))
+                .toList();
+    }
+
+    /** Removes as many ranges as one request can fetch. */
+    private static List<ChangedRange> takePiece(Deque<ChangedRange> left) {
+        List<ChangedRange> piece = new ArrayList<>();
+        long room = PointReader.MAX_BYTES;
+        while (!left.isEmpty() && room > 0 && piece.size() < PointReader.MAX_RANGES) {
+            ChangedRange range = left.remove();
+            long length = Math.min(range.length(), range.data() ? room : MAX_ZERO_BYTES);
+            piece.add(new ChangedRange(range.offset(), length, range.data()));
+            room -= range.data() ? length : 0;
+            if (length < range.length()) {
+                left.addFirst(
+                        new ChangedRange(
+                                range.offset() + length, range.length() - length, range.data()));
+                break;
+            }
+        }
+        return piece;
+    }
+
+    private static void copy(
+            List<ChangedRange> piece, PointReader reader, ReplicaVolumes.Writer writer) {
+        List<ChangedRange> wanted = piece.stream().filter(ChangedRange::data).toList();
+        byte[] bytes = wanted.isEmpty() ? new byte[0] : reader.read(wanted);
+        int from = 0;
+        for (ChangedRange range : piece) {
+            if (range.data()) {
+                from +=
+                        SnapshotCopy.write(
+                                range.offset(),
+                                Arrays.copyOfRange(bytes, from, from + (int) range.length()),
+                                writer);
+            } else {
+                writer.zero(range.offset(), range.length());
+            }
+        }
+    }
+}

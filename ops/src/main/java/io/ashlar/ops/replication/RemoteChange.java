@@ -1,0 +1,119 @@
+package io.ashlar.ops.replication;
+
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.Utf8;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.replication.RemoteRow;
+import io.ashlar.metadata.model.replication.RemoteSettings;
+import io.ashlar.metadata.model.replication.ReplicationSettings;
+import io.ashlar.ops.action.Arguments;
+import io.ashlar.ops.action.MetadataRequests;
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+
+/** The settings of a remote that a user has given. The others stay unchanged. */
+public record RemoteChange(
+        @JsonPropertyDescription("The addresses of its API instances.") Optional<List<String>> urls,
+        @JsonPropertyDescription("The file on the runners with the token that it has issued.")
+                Optional<String> tokenFile,
+        @JsonPropertyDescription("The file on the runners with its certificate authority.")
+                Optional<String> caFile,
+        @JsonPropertyDescription(
+                        "The file on the runners with the master key for encrypted replicas.")
+                Optional<String> masterKeyFile,
+        @JsonPropertyDescription("The limit on the data that is pulled; 0 for none.")
+                Optional<Long> bytesPerSecond,
+        @JsonPropertyDescription("The mirrors of a new replica; 0 for as many as its primary has.")
+                Optional<Integer> mirrors,
+        @JsonPropertyDescription("The points that a new replica retains.") Optional<Integer> keep) {
+
+    private static final int MAX_URLS = 8;
+    private static final int MAX_TEXT = 1024;
+    private static final long MIN_RATE = 64 << 10;
+
+    /** Returns a remote's settings, if it exists. */
+    public static Optional<RemoteSettings> current(MetadataRequests metadata, String name) {
+        return metadata.ask(new Query.ListRemotes(), Answer.Remotes.class).rows().stream()
+                .filter(row -> row.name().equals(name))
+                .map(RemoteRow::settings)
+                .findAny();
+    }
+
+    /** Adds or changes a remote. */
+    public void apply(MetadataRequests metadata, String name) {
+        RemoteSettings old =
+                current(metadata, name)
+                        .orElse(
+                                new RemoteSettings(
+                                        List.of(),
+                                        "",
+                                        "",
+                                        "",
+                                        0,
+                                        0,
+                                        ReplicationSettings.DEFAULT.keep()));
+        RemoteSettings next =
+                new RemoteSettings(
+                        urls.orElse(old.urls()).stream().map(RemoteChange::url).toList(),
+                        file(tokenFile.orElse(old.tokenFile())),
+                        file(caFile.orElse(old.caFile())),
+                        file(masterKeyFile.orElse(old.masterKeyFile())),
+                        bytesPerSecond.orElse(old.bytesPerSecond()),
+                        mirrors.orElse(old.mirrors()),
+                        keep.orElse(old.keep()));
+        require(
+                !next.urls().isEmpty()
+                        && next.urls().size() <= MAX_URLS
+                        && !next.tokenFile().isEmpty(),
+                "a remote needs 1 to " + MAX_URLS + " URLs and a token file");
+        require(
+                next.bytesPerSecond() == 0 || next.bytesPerSecond() >= MIN_RATE,
+                "the bandwidth must be at least 64KiB, or 0 for no limit");
+        require(
+                next.mirrors() >= 0 && next.mirrors() <= VolumePolicy.MAX_MIRRORS,
+                "a replica has at most " + VolumePolicy.MAX_MIRRORS + " mirrors");
+        require(
+                next.keep() >= 1 && next.keep() <= ReplicationSettings.MAX_KEEP,
+                "1 to " + ReplicationSettings.MAX_KEEP + " points can be kept");
+        metadata.submit(new Command.SetRemote(name, next), Answer.Done.class);
+    }
+
+    private static String url(String text) {
+        URI uri = Arguments.checked(() -> URI.create(text.strip()));
+        require(
+                text.length() <= MAX_TEXT
+                        && uri.getHost() != null
+                        && uri.getRawUserInfo() == null
+                        && uri.getRawQuery() == null
+                        && uri.getRawFragment() == null,
+                "the URL of a remote has the form https://HOST[:PORT][/PATH]");
+        require(
+                "https".equalsIgnoreCase(uri.getScheme())
+                        || ("http".equalsIgnoreCase(uri.getScheme())
+                                && uri.getHost().matches("(?i)localhost|127(\\.\\d+){3}|\\[::1]")),
+                "the URL of a remote must use https, unless it is on loopback");
+        return uri.toString().replaceFirst("/+$", "");
+    }
+
+    private static String file(String path) {
+        require(
+                path.isEmpty()
+                        || (path.startsWith("/")
+                                && path.length() <= MAX_TEXT
+                                && Utf8.isOneLine(path)),
+                "the files of a remote need absolute paths");
+        return path;
+    }
+
+    private static void require(boolean holds, String rule) {
+        if (!holds) {
+            throw new StorageException(ErrorCode.INVALID, rule);
+        }
+    }
+}

@@ -1,0 +1,173 @@
+package io.ashlar.ops.replication;
+
+import io.ashlar.common.config.Period;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.ObjectNames;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.VolumeCompression;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.replication.GroupRole;
+import io.ashlar.metadata.model.replication.PeerCall;
+import io.ashlar.metadata.model.replication.RemoteRow;
+import io.ashlar.metadata.model.replication.RemoteSettings;
+import io.ashlar.metadata.model.replication.ReplicationRow;
+import io.ashlar.metadata.model.replication.ReplicationSettings;
+import io.ashlar.ops.action.MetadataRequests;
+import io.ashlar.ops.action.VolumeCreation;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * Creates the replicas of the groups that a remote offers. It never writes to a volume that it has
+ * not created.
+ */
+final class ReplicaCreation {
+
+    /**
+     * Marks a volume with the id of the group for which it was created, so that an interrupted
+     * creation can continue.
+     */
+    private static final String CREATED_FOR = "ashlar.io/replica-of";
+
+    private final MetadataRequests metadata;
+    private final RemoteRow row;
+    private final RemoteCluster remote;
+
+    ReplicaCreation(MetadataRequests metadata, RemoteRow row, RemoteCluster remote) {
+        this.metadata = metadata;
+        this.row = row;
+        this.remote = remote;
+    }
+
+    /** Accepts all new offers, and records the remote's id and the first failure. */
+    void run() {
+        Answer.Replications known = new ReplicationGroups(metadata).all();
+        List<String> failures = new ArrayList<>();
+        String cluster = "";
+        try {
+            RemoteCluster.OfferedGroups offered = remote.groups();
+            cluster = checked(offered.cluster(), known.cluster());
+            Map<String, String> fresh = new TreeMap<>(offered.groups());
+            known.groups()
+                    .forEach(view -> fresh.remove(view.row().name(), view.row().id().toString()));
+            fresh.entrySet().stream()
+                    .limit(Math.max(0, ReplicationRow.MAX_GROUPS - known.groups().size()))
+                    .forEach(offer -> {
+                        try {
+                            create(
+                                    offer.getKey(),
+                                    UUID.fromString(offer.getValue()),
+                                    known.cluster());
+                        } catch (StorageException | IllegalArgumentException e) {
+                            failures.add(
+                                    "group '%s' gets no replica: %s"
+                                            .formatted(offer.getKey(), e.getMessage()));
+                        }
+                    });
+        } catch (StorageException e) {
+            failures.add(String.valueOf(e.getMessage()));
+        }
+        metadata.submit(
+                new Command.ReportRemote(
+                        row.name(),
+                        row.runner(),
+                        cluster,
+                        failures.isEmpty() ? "" : failures.getFirst()),
+                Answer.Done.class);
+    }
+
+    private String checked(String cluster, ClusterId own) {
+        if (cluster.equals(own.toString())) {
+            throw new StorageException(
+                    ErrorCode.WRONG_CLUSTER,
+                    "its address leads to this cluster: correct it with 'ashlar remote set'");
+        }
+        if (!row.cluster().isEmpty() && !row.cluster().equals(cluster)) {
+            throw new StorageException(
+                    ErrorCode.WRONG_CLUSTER,
+                    "another cluster answers at its address, %s instead of %s: correct the address, or remove the remote and add it again"
+                            .formatted(cluster, row.cluster()));
+        }
+        return cluster;
+    }
+
+    private void create(String name, UUID id, ClusterId own) {
+        if (!ObjectNames.isValid(name) || new ReplicationGroups(metadata).find(name).isPresent()) {
+            throw new StorageException(
+                    ErrorCode.ALREADY_EXISTS,
+                    "its name is invalid, or another group here has it: see 'ashlar replication delete --help'");
+        }
+        GroupOffer offer =
+                remote.call(
+                        name,
+                        new PeerCall(
+                                id,
+                                own.toString(),
+                                GroupRole.REPLICA,
+                                -1,
+                                PeerCall.Action.STATUS,
+                                0));
+        ReplicationSettings settings =
+                new ReplicationSettings(new Period(offer.periodSeconds()), row.settings().keep());
+        if (offer.volumes().size() > ReplicationRow.MAX_VOLUMES) {
+            throw new StorageException(ErrorCode.INVALID, "it has too many volumes");
+        }
+        for (GroupOffer.OfferedVolume volume :
+                offer.volumes().stream().filter(each -> isMissing(each, id)).toList()) {
+            RemoteSettings wanted = row.settings();
+            VolumePolicy policy =
+                    new VolumePolicy(wanted.mirrors() == 0 ? volume.mirrors() : wanted.mirrors(), 1)
+                            .withKey(
+                                    VolumeCreation.newKey(
+                                            Optional.of(Path.of(wanted.masterKeyFile()))
+                                                    .filter(_ -> volume.encrypted())));
+            new VolumeCreation(
+                            metadata,
+                            VolumeCompression.addTo(
+                                    Map.of(CREATED_FOR, id.toString()),
+                                    Optional.of(volume.compression())))
+                    .create(
+                            volume.name(),
+                            volume.size(),
+                            volume.extentSize(),
+                            policy,
+                            volume.blockSize());
+        }
+        metadata.submit(
+                new Command.CreateReplication(
+                        name,
+                        id,
+                        row.name(),
+                        offer.volumes().stream().map(GroupOffer.OfferedVolume::name).toList(),
+                        settings,
+                        true),
+                Answer.Done.class);
+    }
+
+    private boolean isMissing(GroupOffer.OfferedVolume volume, UUID group) {
+        Optional<VolumeRow> existing = metadata.findVolume(volume.name());
+        if (existing.filter(found -> !group.toString().equals(found.labels().get(CREATED_FOR)))
+                .isPresent()) {
+            throw new StorageException(
+                    ErrorCode.ALREADY_EXISTS,
+                    "the name of volume '%s' is taken here: rename one of the two"
+                            .formatted(volume.name()));
+        }
+        if (volume.encrypted() && row.settings().masterKeyFile().isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.LOCKED,
+                    "volume '%s' is encrypted: run 'ashlar remote set %s --master-key FILE'"
+                            .formatted(volume.name(), row.name()));
+        }
+        return existing.isEmpty();
+    }
+}

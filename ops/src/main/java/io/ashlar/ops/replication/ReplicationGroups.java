@@ -1,0 +1,121 @@
+package io.ashlar.ops.replication;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.SnapshotId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.volume.SnapshotMark;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.Utf8;
+import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.metadata.model.replication.PointMarks;
+import io.ashlar.metadata.model.replication.ReplicationPoint;
+import io.ashlar.metadata.model.replication.ReplicationRow;
+import io.ashlar.metadata.model.replication.ReplicationView;
+import io.ashlar.ops.action.MetadataRequests;
+import io.ashlar.ops.report.ReplicationReport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Reads replication groups from the metadata group. */
+public final class ReplicationGroups {
+    private static final int PAGE = 500;
+
+    /** A group, with this cluster's id and the leader's clock. */
+    public record Found(ReplicationView view, ClusterId cluster, long nowMillis) {
+        public ReplicationRow row() {
+            return view.row();
+        }
+
+        public ReplicationReport report() {
+            return ReplicationReport.of(view, nowMillis);
+        }
+    }
+
+    private final MetadataRequests metadata;
+
+    public ReplicationGroups(MetadataRequests metadata) {
+        this.metadata = metadata;
+    }
+
+    public Answer.Replications all() {
+        List<ReplicationView> groups = new ArrayList<>();
+        String after = "";
+        while (true) {
+            Answer.Replications page =
+                    metadata.ask(
+                            new Query.ListReplications("", after, PAGE), Answer.Replications.class);
+            groups.addAll(page.groups());
+            after = page.next();
+            if (after.isEmpty()) {
+                return new Answer.Replications(groups, "", page.cluster(), page.nowMillis());
+            }
+        }
+    }
+
+    public Optional<Found> find(String name) {
+        Answer.Replications page =
+                metadata.ask(new Query.ListReplications(name, "", 1), Answer.Replications.class);
+        return page.groups().stream()
+                .filter(view -> view.row().name().equals(name))
+                .findAny()
+                .map(view -> new Found(view, page.cluster(), page.nowMillis()));
+    }
+
+    public Found get(String name) {
+        return find(name).orElseThrow(() -> notFound(name));
+    }
+
+    static StorageException notFound(String name) {
+        return new StorageException(
+                ErrorCode.NOT_FOUND, "there is no replication group '" + name + "'");
+    }
+
+    VolumeView volume(VolumeId id) {
+        return metadata.ask(new Query.ReadVolume(id), Answer.Volume.class).view();
+    }
+
+    SnapshotRow snapshot(VolumeView volume, SnapshotId id) {
+        return volume.namedSnapshots().stream()
+                .filter(row -> row.id().equals(id) && row.taken())
+                .findAny()
+                .orElseThrow(() ->
+                        new StorageException(
+                                ErrorCode.NOT_FOUND,
+                                "snapshot %s of volume '%s' was deleted"
+                                        .formatted(id, volume.volume().name())));
+    }
+
+    PointMarks marks(Found group, ReplicationPoint point) {
+        List<VolumeId> ids = group.row().volumes();
+        List<SnapshotRow> snapshots =
+                IntStream.range(0, ids.size())
+                        .mapToObj(i -> snapshot(volume(ids.get(i)), point.snapshot(i)))
+                        .toList();
+        return new PointMarks(
+                point.id(),
+                group.row().state().count(),
+                snapshots.stream().map(row -> SnapshotMark.of(row).in(group.cluster())).toList(),
+                snapshots.stream().map(SnapshotRow::sizeBytes).toList());
+    }
+
+    /** Parses a word of the protocol between clusters. */
+    public static <E extends Enum<E>> E parse(Class<E> type, String word) {
+        return Stream.of(type.getEnumConstants())
+                .filter(each -> each.name().equalsIgnoreCase(word))
+                .findAny()
+                .orElseThrow(() ->
+                        new StorageException(
+                                ErrorCode.INVALID,
+                                "'%s' is not one of %s"
+                                        .formatted(
+                                                Utf8.oneLine(word, 40),
+                                                List.of(type.getEnumConstants()))));
+    }
+}

@@ -1,0 +1,222 @@
+package io.ashlar.ops.replication;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.block.Blocks;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.Lease;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.replication.GroupRole;
+import io.ashlar.metadata.model.replication.PeerCall;
+import io.ashlar.metadata.model.replication.ReplicationPoint;
+import io.ashlar.metadata.model.replication.RoleChange;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+
+/** Single cases between two simulated clusters. */
+class GroupWorkerTest {
+    private long millis = 1_800_000_000_000L;
+    private final ModelSite primary = new ModelSite(1, () -> millis);
+    private final ModelSite replica = new ModelSite(2, () -> millis);
+
+    GroupWorkerTest() {
+        primary.offer();
+    }
+
+    private static void cycle(ModelSite site, ModelSite source) {
+        GroupWorker worker =
+                new GroupWorker(ModelSite.GROUP, site.runner, site, source.served(), site, 8);
+        for (int steps = 0; worker.step() != GroupWorker.Next.AFTER_PERIOD; steps++) {
+            assertTrue(steps < 50, "the cycle does not end");
+            for (ModelSite each : List.of(site, source)) {
+                each.takeSnapshots();
+                each.disks().forEach(disk -> disk.release(true));
+            }
+        }
+    }
+
+    private static void write(ModelSite site, int value, int... blocks) {
+        for (int block : blocks) {
+            site.disks().getFirst().write(ModelSite.CLIENT, (long) block * Blocks.SIZE, value);
+        }
+    }
+
+    private void replicate() {
+        write(primary, 1, 0, 1, 2, 3, 4, 5);
+        assertEquals("", replica.discover(primary.served()));
+        cycle(replica, primary);
+    }
+
+    private static void assertNames(String cause, String message) {
+        assertTrue(message.contains(cause), message);
+    }
+
+    private static void assertRefused(String cause, Executable action) {
+        assertNames(
+                cause, String.valueOf(assertThrows(StorageException.class, action).getMessage()));
+    }
+
+    @Test
+    void aWrongRemoteOrATakenNameGetsNoReplica() {
+        assertNames("leads to this cluster", replica.discover(replica.served()));
+        replica.createVolume("log");
+        assertNames("volume 'log' is taken", replica.discover(primary.served()));
+        assertEquals(Optional.empty(), replica.findVolume("data"));
+        assertNames(
+                "another cluster answers",
+                replica.discover(new ModelSite(3, () -> millis).served()));
+        replica.accept(new Command.RenameVolume("log", "own", false));
+        replicate();
+    }
+
+    @Test
+    void aReplicaWithoutRoomKeepsItsPoint() {
+        replicate();
+        List<List<Integer>> before = replica.content();
+        write(primary, 2, 0);
+        replica.setFull(true);
+        assertRefused("no room", () -> cycle(replica, primary));
+        assertNames("no room", replica.group().status().failure());
+        assertEquals(before, replica.content());
+        replica.setFull(false);
+        cycle(replica, primary);
+        assertEquals(primary.content(), replica.content());
+    }
+
+    @Test
+    void idleVolumesStayCurrentWithoutATakeover() {
+        replicate();
+        Supplier<List<Lease>> leases =
+                () ->
+                        Stream.concat(primary.disks().stream(), replica.disks().stream())
+                                .map(disk -> disk.row().lease())
+                                .toList();
+        List<Lease> before = leases.get();
+        millis += 3_600_000;
+        cycle(replica, primary);
+        assertEquals(before, leases.get());
+        assertEquals(0, replica.group().lagMillis(millis));
+    }
+
+    @Test
+    void aFailbackSendsExactlyTheUnion() {
+        replicate();
+        write(primary, 2, 0, 1);
+        replica.accept(new Command.ChangeRole(ModelSite.GROUP, RoleChange.FORCE_PROMOTE));
+        write(replica, 3, 1, 2);
+        cycle(replica, primary);
+        assertTrue(primary.group().isSplit() && replica.group().isSplit());
+        primary.accept(new Command.ChangeRole(ModelSite.GROUP, RoleChange.REJOIN));
+        cycle(primary, replica);
+        assertEquals(replica.content(), primary.content());
+        assertEquals(3 * Blocks.SIZE, primary.group().status().lastBytes());
+        assertEquals(
+                2,
+                primary.snapshots().stream()
+                        .filter(row -> row.name().startsWith("diverged-"))
+                        .count());
+    }
+
+    @Test
+    void theOtherClusterCannotDeleteOrReadAReplicasPoints() {
+        replicate();
+        List<SnapshotRow> points = replica.snapshots();
+        long point = replica.state().points().getLast().id();
+        UUID id = replica.group().id();
+        for (PeerCall.Action action : PeerCall.Action.values()) {
+            replica.catalog.submit(
+                    new Command.ServePeer(
+                            ModelSite.GROUP,
+                            ModelSite.REMOTE,
+                            new PeerCall(
+                                    id,
+                                    primary.served().groups().cluster(),
+                                    GroupRole.PRIMARY,
+                                    0,
+                                    action,
+                                    point)));
+        }
+        assertRefused(
+                "does not offer", () -> replica.served().reader(ModelSite.GROUP, id, point, 0));
+        primary.accept(new Command.DeleteReplication(ModelSite.GROUP, false));
+        primary.accept(new Command.DeleteVolume("data", true, true));
+        assertRefused("no replication group", () -> cycle(replica, primary));
+        assertEquals(points, replica.snapshots());
+    }
+
+    @Test
+    void aRemoteSeesOnlyItsOwnGroups() {
+        RemoteCluster third = new ServedCluster(primary, primary, "third");
+        UUID id = primary.group().id();
+        assertEquals(Map.of(), third.groups().groups());
+        assertRefused(
+                "no replication group",
+                () ->
+                        third.call(
+                                ModelSite.GROUP,
+                                new PeerCall(
+                                        id,
+                                        "any",
+                                        GroupRole.REPLICA,
+                                        0,
+                                        PeerCall.Action.REQUEST_POINT,
+                                        0)));
+        assertRefused("no replication group", () -> third.reader(ModelSite.GROUP, id, 3, 0));
+    }
+
+    @Test
+    void aRepeatedDrillHasOneEffectAndAFailedOneNone() {
+        replicate();
+        UUID request = new UUID(6, 1);
+        for (int i = 0; i < 2; i++) {
+            assertEquals(
+                    List.of("data-a", "log-a"),
+                    ReplicaDrill.run(replica, ModelSite.GROUP, Optional.empty(), "-a", request)
+                            .clones());
+        }
+        replica.createVolume("log-b");
+        assertRefused(
+                "log-b",
+                () -> ReplicaDrill.run(replica, ModelSite.GROUP, Optional.empty(), "-b", request));
+        assertEquals(Optional.empty(), replica.findVolume("data-b"));
+    }
+
+    @Test
+    void aBurstOfPointsDoesNotDisplaceOldOnes() {
+        replicate();
+        ReplicationPoint first = replica.state().points().getFirst();
+        for (int value = 2; value < 8; value++) {
+            write(primary, value, 0);
+            cycle(replica, primary);
+        }
+        assertEquals(first, replica.state().points().getFirst());
+        for (int value = 8; value < 10; value++) {
+            millis += 10_000;
+            write(primary, value, 0);
+            cycle(replica, primary);
+        }
+        assertEquals(
+                List.of(millis - 10_000, millis),
+                replica.state().points().stream().map(ReplicationPoint::atMillis).toList());
+    }
+
+    @Test
+    void aPointEndsTheReportOfLostWrites() {
+        replicate();
+        replica.disks().getFirst().cutPower();
+        write(primary, 2, 0);
+        assertRefused("has changed meanwhile", () -> cycle(replica, primary));
+        cycle(replica, primary);
+        assertFalse(replica.volume("data").extents().getFirst().lossUntold());
+    }
+}

@@ -1,0 +1,136 @@
+package io.ashlar.ops.replication;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.net.httpserver.HttpServer;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.model.replication.RemoteSettings;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Gives the client wrong answers from a server on loopback. */
+class HttpRemoteTest {
+    private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    private final Path token;
+    private final HttpRemote remote;
+    private volatile int status = 200;
+    private final AtomicReference<byte[]> body = new AtomicReference<>(new byte[0]);
+    private final List<String> authorizations = new CopyOnWriteArrayList<>();
+
+    HttpRemoteTest(@TempDir Path directory) throws IOException {
+        token = Files.writeString(directory.resolve("token"), "ashlar_secret\n");
+        server.createContext(
+                "/",
+                exchange -> {
+                    try (exchange) {
+                        authorizations.add(exchange.getRequestHeaders().getFirst("Authorization"));
+                        exchange.sendResponseHeaders(
+                                exchange.getRequestURI().getPath().startsWith("/down")
+                                        ? 503
+                                        : status,
+                                0);
+                        exchange.getResponseBody().write(Objects.requireNonNull(body.get()));
+                    }
+                });
+        server.start();
+        String url = "http://127.0.0.1:" + server.getAddress().getPort();
+        remote =
+                new HttpRemote(
+                        "dr",
+                        new RemoteSettings(
+                                List.of(url + "/down", url), token.toString(), "", "", 0, 0, 1));
+    }
+
+    @AfterEach
+    void stop() {
+        remote.close();
+        server.stop(0);
+    }
+
+    private static void assertFails(String cause, Executable call) {
+        String message = String.valueOf(assertThrows(StorageException.class, call).getMessage());
+        assertTrue(message.contains(cause), message);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    401 | {"code":"DENIED","detail":"the token has expired"} | has expired; put a new one
+                    404 | {"code":"NOT_FOUND","detail":"there is no such route"} | a release without replication
+                    200 | <html> | not from an Ashlar API
+                    200 | {"cluster":"a"} | damaged
+                    200 | null | damaged
+                    502 | <html> | does not answer
+                    """)
+    void aWrongAnswerNamesItsCause(int code, String text, String cause) {
+        status = code;
+        body.set(text.getBytes(UTF_8));
+        assertFails(cause, remote::groups);
+    }
+
+    @Test
+    void damagedOrTruncatedDataIsNeverReturned() {
+        byte[] data = new byte[8192];
+        new Random(1).nextBytes(data);
+        byte[] encoded = PeerMessages.encode(data);
+        PointReader reader = remote.reader("shop", new UUID(1, 1), 1, 0);
+        List<ChangedRange> ranges = List.of(new ChangedRange(0, data.length, true));
+        body.set(encoded);
+        assertArrayEquals(data, reader.read(ranges));
+        for (int at : new int[] {0, 5, 8, 9, 4000, encoded.length - 1}) {
+            body.set(Arrays.copyOf(encoded, at));
+            assertFails("damaged or truncated", () -> reader.read(ranges));
+            byte[] damaged = encoded.clone();
+            damaged[at] ^= 1;
+            body.set(damaged);
+            assertFails("damaged or truncated", () -> reader.read(ranges));
+        }
+    }
+
+    @Test
+    void aTokenFileMayBeInAnyEncodingButMustHoldAToken() throws IOException {
+        body.set("{\"cluster\":\"a\",\"groups\":{}}".getBytes(UTF_8));
+        Files.writeString(
+                token, "# from the other site\r\n ashlar_new \r\n", StandardCharsets.UTF_16);
+        assertEquals("a", remote.groups().cluster());
+        Files.writeString(token, "a-private-key");
+        assertFails("the secret of a token", remote::groups);
+        assertEquals(Set.of("Bearer ashlar_new"), Set.copyOf(authorizations));
+    }
+
+    @Test
+    void theBandwidthLimitCountsCompressedBytes() {
+        BandwidthLimit limit = new BandwidthLimit(1 << 20, 0);
+        long received = 0;
+        for (long millis = 0; millis < 100_000; millis++) {
+            if (limit.tryPay(1 << 20, millis * 1_000_000) == 0) {
+                limit.refund(3 << 18);
+                received += 1 << 18;
+            }
+        }
+        assertEquals(100 << 20, (double) received, 1 << 20);
+    }
+}

@@ -1,0 +1,64 @@
+package io.ashlar.ops.replication;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.ashlar.common.block.Blocks;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * The blocks of a simulated volume or snapshot. A block's content is one number, and 0 stands for
+ * zeros.
+ */
+final class ModelImage {
+    static final int MAX_BLOCKS = 12;
+
+    /** Lists are short, so that a transfer needs several. */
+    private static final int LISTED_BLOCKS = 5;
+
+    private final int[] values;
+    private final long[] seqs;
+
+    ModelImage() {
+        values = new int[MAX_BLOCKS];
+        seqs = new long[MAX_BLOCKS];
+    }
+
+    ModelImage(ModelImage other) {
+        values = other.values.clone();
+        seqs = other.seqs.clone();
+    }
+
+    void put(int block, int value, long seq) {
+        values[block] = value;
+        seqs[block] = seq;
+    }
+
+    List<Integer> content() {
+        return IntStream.of(values).boxed().toList();
+    }
+
+    ChangeList changes(Optional<Long> since, long from, long size) {
+        long end = Math.min(size, from + LISTED_BLOCKS * Blocks.SIZE);
+        List<ChangedRange> ranges = new ArrayList<>();
+        for (long at = from; at < end; at += Blocks.SIZE) {
+            int block = (int) (at / Blocks.SIZE);
+            if (since.isPresent() ? seqs[block] > since.get() : values[block] != 0) {
+                ranges.add(new ChangedRange(at, Blocks.SIZE, values[block] != 0));
+            }
+        }
+        return new ChangeList(ranges, end == size ? ChangeList.END : end);
+    }
+
+    byte[] read(List<ChangedRange> ranges) {
+        ByteBuffer bytes = ByteBuffer.allocate(ranges.size() * Blocks.SIZE);
+        for (int i = 0; i < ranges.size(); i++) {
+            assertEquals(Blocks.SIZE, ranges.get(i).length());
+            bytes.putInt(i * Blocks.SIZE, values[(int) (ranges.get(i).offset() / Blocks.SIZE)]);
+        }
+        return bytes.array();
+    }
+}

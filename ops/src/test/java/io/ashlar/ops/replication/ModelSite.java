@@ -1,0 +1,404 @@
+package io.ashlar.ops.replication;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.block.Blocks;
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.config.Period;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.SnapshotId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.volume.SnapshotMark;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.Catalog;
+import io.ashlar.metadata.model.ExtentCut;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.SnapshotGroup;
+import io.ashlar.metadata.model.SnapshotKey;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.replication.RemoteRow;
+import io.ashlar.metadata.model.replication.RemoteSettings;
+import io.ashlar.metadata.model.replication.ReplicationRow;
+import io.ashlar.metadata.model.replication.ReplicationSettings;
+import io.ashlar.metadata.model.replication.ReplicationState;
+import io.ashlar.metadata.table.Schema;
+import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.action.MetadataRequests;
+import java.io.Writer;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * A simulated cluster: the real catalog, with one server whose volumes are models. An epoch admits
+ * the writers that were published when it began.
+ */
+final class ModelSite implements MetadataRequests, ReplicaVolumes {
+    static final String GROUP = "shop";
+    static final String REMOTE = "other";
+    static final RemoteSettings SETTINGS =
+            new RemoteSettings(List.of("https://other.example"), "/token", "", "", 0, 0, 2);
+
+    /** Stands for the publication number of a client of an unpublished volume. */
+    static final long CLIENT = 0;
+
+    private static final Holder SERVER = new Holder(new ServerId("server-1"), 1);
+    private static final DeviceId DEVICE = new DeviceId(new UUID(4, 1));
+
+    final Catalog catalog;
+    long runner;
+
+    /** Runs after each command that the site has accepted. */
+    Runnable afterCommand = () -> {};
+
+    private final Map<VolumeId, Disk> disks = new HashMap<>();
+
+    /** Also has the deleted snapshots. */
+    private final Map<SnapshotId, ModelImage> snapshots = new HashMap<>();
+
+    ModelSite(int number, LongSupplier clock) {
+        catalog = new Catalog(new ClusterId(new UUID(1, number)), Duration.ofSeconds(2), clock);
+        accept(
+                new Command.RegisterServer(
+                        SERVER.server(),
+                        new UUID(3, 1),
+                        1,
+                        "zone",
+                        new HostPort("127.0.0.1", 7001),
+                        new HostPort("127.0.0.1", 8001),
+                        List.of(new Command.OfferedDevice(DEVICE, "/disk", 1L << 40))));
+        setFull(false);
+        accept(new Command.SetRemote(REMOTE, SETTINGS));
+        replaceRunner();
+    }
+
+    void accept(Command command) {
+        submit(command, Answer.class);
+    }
+
+    @Override
+    public <A extends Answer> A ask(Query query, Class<A> expected) {
+        return Answers.expect(catalog.ask(query), expected);
+    }
+
+    @Override
+    public <A extends Answer> A submit(Command command, Class<A> expected) {
+        Answer answer = catalog.submit(command);
+        if (answer instanceof Answer.Rejected why) {
+            throw new StorageException(why.code(), why.message());
+        }
+        afterCommand.run();
+        return expected.cast(answer);
+    }
+
+    void setFull(boolean full) {
+        long free = full ? 0 : 1L << 40;
+        catalog.ask(
+                new Query.Heartbeat(
+                        SERVER.server(),
+                        1,
+                        new ServerReport(
+                                        "",
+                                        List.of(),
+                                        List.of(
+                                                new ServerReport.DeviceSpace(
+                                                        DEVICE, (1L << 40) - free, free)))
+                                .withAbilities(ServerReport.ABILITIES)));
+    }
+
+    void replaceRunner() {
+        catalog.submit(new Command.RemoveRunner(runner++, true));
+        accept(new Command.RegisterRunner(runner, "runner-" + runner));
+        accept(new Command.ReportRemote(REMOTE, runner, "", ""));
+    }
+
+    void createVolume(String name) {
+        accept(
+                new Command.CreateVolume(
+                        UUID.nameUUIDFromBytes(name.getBytes(UTF_8)),
+                        name,
+                        6L * Blocks.SIZE,
+                        0,
+                        new VolumePolicy(1, 1)));
+    }
+
+    /** Creates the group, with the volumes {@code data} and {@code log}. */
+    void offer() {
+        List<String> names = List.of("data", "log");
+        names.forEach(this::createVolume);
+        accept(
+                new Command.CreateReplication(
+                        GROUP,
+                        new UUID(5, 1),
+                        REMOTE,
+                        names,
+                        new ReplicationSettings(new Period(10), 2),
+                        false));
+    }
+
+    RemoteCluster served() {
+        return new ServedCluster(this, this, REMOTE);
+    }
+
+    /** Accepts a remote's offers, and returns the recorded failure. */
+    String discover(RemoteCluster remote) {
+        new ReplicaCreation(this, remote(), remote).run();
+        return remote().failure();
+    }
+
+    private RemoteRow remote() {
+        return catalog.tables().table(Schema.REMOTES).get(REMOTE).orElseThrow();
+    }
+
+    ReplicationRow group() {
+        return catalog.tables().table(Schema.REPLICATIONS).get(GROUP).orElseThrow();
+    }
+
+    ReplicationState state() {
+        return group().state();
+    }
+
+    Disk disk(VolumeId id) {
+        return disks.computeIfAbsent(id, Disk::new);
+    }
+
+    List<Disk> disks() {
+        return group().volumes().stream().map(this::disk).toList();
+    }
+
+    List<List<Integer>> content() {
+        return disks().stream().map(disk -> disk.live.content()).toList();
+    }
+
+    List<List<Integer>> content(long point) {
+        return List.of(
+                image(new SnapshotId(point)).content(), image(new SnapshotId(point + 1)).content());
+    }
+
+    private ModelImage image(SnapshotId id) {
+        return Objects.requireNonNull(snapshots.get(id));
+    }
+
+    List<SnapshotRow> snapshots() {
+        return catalog.tables().snapshots().rows().stream().filter(row -> !row.deleted()).toList();
+    }
+
+    void takeSnapshots() {
+        List<SnapshotRow> planned = snapshots().stream().filter(row -> !row.taken()).toList();
+        for (SnapshotGroup.Stage stage :
+                List.of(SnapshotGroup.Stage.READY, SnapshotGroup.Stage.HOLDING)) {
+            planned.stream()
+                    .filter(row -> row.group().isPresent())
+                    .forEach(row ->
+                            accept(
+                                    new Command.AdvanceSnapshot(
+                                            row.volume(),
+                                            row.id(),
+                                            disk(row.volume()).open(),
+                                            stage)));
+        }
+        for (SnapshotRow row : planned) {
+            Disk disk = disk(row.volume());
+            long epoch = disk.open();
+            disk.flush();
+            snapshots.put(row.id(), disk.durable);
+            accept(
+                    new Command.SnapshotTaken(
+                            row.volume(),
+                            row.id(),
+                            epoch,
+                            List.of(
+                                    new ExtentCut(
+                                            disk.row().extents().getFirst(), epoch, ++disk.seq))));
+        }
+    }
+
+    @Override
+    public PointReader reader(VolumeId volume, SnapshotId snapshot) {
+        Supplier<SnapshotRow> row =
+                () ->
+                        catalog.tables()
+                                .snapshots()
+                                .get(new SnapshotKey(volume, snapshot))
+                                .filter(found -> found.taken() && !found.deleted())
+                                .orElseThrow(() ->
+                                        new StorageException(
+                                                ErrorCode.NOT_FOUND, "the snapshot is gone"));
+        return new PointReader() {
+            @Override
+            public ChangeList changes(Optional<String> since, long from) {
+                Optional<SnapshotMark> mark =
+                        since.map(text ->
+                                SnapshotMark.parse(
+                                                text, catalog.tables().cluster().id().orElseThrow())
+                                        .filter(found -> found.volume().equals(volume))
+                                        .orElseThrow());
+                return image(row.get().id())
+                        .changes(
+                                mark.map(found -> found.places().getFirst().seq()),
+                                from,
+                                row.get().sizeBytes());
+            }
+
+            @Override
+            public byte[] read(List<ChangedRange> ranges) {
+                return image(row.get().id()).read(ranges);
+            }
+        };
+    }
+
+    @Override
+    public Writer writer(VolumeId volume, long publication) {
+        Disk disk = disk(volume);
+        return new Writer() {
+            @Override
+            public void write(long offset, byte[] data, int from, int count) {
+                disk.write(publication, offset, ByteBuffer.wrap(data).getInt(from));
+            }
+
+            @Override
+            public void zero(long offset, long length) {
+                disk.write(publication, offset, 0);
+            }
+
+            @Override
+            public void flush() {
+                disk.attach(publication);
+                disk.flush();
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+
+    @Override
+    public void runAll(List<Runnable> copies) {
+        copies.forEach(Runnable::run);
+    }
+
+    /** A volume and its coordinator. */
+    final class Disk {
+        private final VolumeId id;
+        ModelImage live = new ModelImage();
+        private ModelImage durable = new ModelImage();
+        private long seq;
+
+        /** 0 while no server has the lease. */
+        private long epoch;
+
+        private long admitted;
+        private boolean lostPower;
+        private boolean unflushedByClient;
+
+        private Disk(VolumeId id) {
+            this.id = id;
+        }
+
+        VolumeRow row() {
+            return catalog.tables().volumes().get(id).orElseThrow();
+        }
+
+        long published() {
+            return row().publications()
+                    .of(ReplicationRow.NODE)
+                    .map(Publications.Publication::number)
+                    .orElse(CLIENT);
+        }
+
+        boolean admits(long publication) {
+            return published() == publication || (epoch != 0 && admitted == publication);
+        }
+
+        private long open() {
+            if (epoch != 0 && row().grownIn() == epoch && admitted == published()) {
+                release(false);
+            }
+            if (epoch == 0) {
+                epoch =
+                        Answers.expect(
+                                        catalog.submit(new Command.AcquireLease(id, SERVER, true)),
+                                        Answer.LeaseGranted.class)
+                                .epoch();
+                admitted = published();
+            }
+            if (lostPower) {
+                ExtentRow extent =
+                        catalog.tables().extents().get(row().extents().getFirst()).orElseThrow();
+                catalog.submit(
+                        new Command.ChangeMembers(
+                                List.of(
+                                        new Command.Activate(
+                                                extent.id(),
+                                                epoch,
+                                                extent.setVersion(),
+                                                extent.inSync(),
+                                                ++seq,
+                                                true))));
+                lostPower = false;
+            }
+            return epoch;
+        }
+
+        private void attach(long publication) {
+            if (!admits(publication)) {
+                throw new StorageException(ErrorCode.FENCED, "the publication has ended");
+            }
+            if (admitted != publication) {
+                release(false);
+            }
+            open();
+        }
+
+        void write(long publication, long offset, int value) {
+            attach(publication);
+            assertTrue(offset < row().sizeBytes(), "a write is beyond its volume");
+            live.put((int) (offset / Blocks.SIZE), value, ++seq);
+            unflushedByClient |= publication == CLIENT;
+        }
+
+        void flush() {
+            durable = new ModelImage(live);
+            unflushedByClient = false;
+        }
+
+        void release(boolean reportsEnd) {
+            if (epoch != 0) {
+                catalog.submit(new Command.ReleaseLease(id, SERVER, epoch));
+                if (reportsEnd && admitted == CLIENT) {
+                    catalog.submit(new Command.RecordIdle(id, epoch, seq));
+                }
+                epoch = 0;
+            }
+        }
+
+        /** Returns whether a client's write was lost. The next epoch records the loss. */
+        boolean cutPower() {
+            boolean lost = unflushedByClient;
+            release(false);
+            live = new ModelImage(durable);
+            lostPower = true;
+            unflushedByClient = false;
+            return lost;
+        }
+    }
+}

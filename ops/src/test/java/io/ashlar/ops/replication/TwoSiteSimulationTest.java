@@ -1,0 +1,48 @@
+package io.ashlar.ops.replication;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class TwoSiteSimulationTest {
+    private static final int SEEDS = 300;
+
+    @Test
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    void noSeedViolatesAnInvariantAndAllTransitionsAreReached() {
+        assertEquals(
+                Set.of(
+                        "first commit",
+                        "commit after RECEIVED",
+                        "commit after FINAL",
+                        "commit after DIVERGED",
+                        "commit over an abandoned transfer",
+                        "planned promotion from POINT",
+                        "forced promotion from POINT",
+                        "forced promotion from MIXED"),
+                TwoSiteSimulation.run(
+                                Long.getLong("ashlar.sites.from", 1),
+                                Integer.getInteger("ashlar.sites.seeds", SEEDS),
+                                FaultyPorts.Bug.NONE)
+                        .keySet());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+    void aPlantedBugIsFound(FaultyPorts.Bug bug) {
+        String violation =
+                String.valueOf(
+                        assertThrows(
+                                        AssertionError.class,
+                                        () -> TwoSiteSimulation.run(1, SEEDS, bug))
+                                .getMessage());
+        assertTrue(violation.contains("differs from") || violation.contains("lost"), violation);
+    }
+}
