@@ -462,3 +462,20 @@ tests:
   - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
     eval_time: 21m
     exp_samples: []
+
+- name: replication fails, and recovers
+  interval: 1m
+  input_series:
+  - {series: 'ashlar_cluster_problems{kind="replication-lag"}', values: '1x16 0x2'}
+  - {series: 'ashlar_cluster_problems{kind="replication-split-brain"}', values: '1x16 0x2'}
+  - {series: 'ashlar_cluster_problems{kind="replication-remote"}', values: '1x16 0x2'}
+  promql_expr_test:
+  - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+    eval_time: 16m
+    exp_samples:
+    - {labels: '{alertname="AshlarReplicationLate"}', value: 1}
+    - {labels: '{alertname="AshlarSplitBrain"}', value: 1}
+    - {labels: '{alertname="AshlarRemoteFailing"}', value: 1}
+  - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+    eval_time: 18m
+    exp_samples: []

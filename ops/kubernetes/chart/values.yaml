@@ -107,7 +107,14 @@ backup:
   # Lets claims restore the backups of another namespace. For example: [{from: production, to: staging}]
   allowRestore: []
 
-# The daemons that make scheduled backups, if backup.store is set.
+# Replication with a second cluster. That cluster must reach this one's API.
+replication:
+  # A Secret with the remotes' tokens and CA certificates. Setting it starts the runners, which mount it at /etc/ashlar/remotes.
+  secretName: ""
+  # Adds the sidecar for VolumeReplication objects. It needs the CRDs and the controller of csi-addons.
+  csiAddons: false
+
+# The daemons that make scheduled backups and pull replicas, if backup.store or replication.secretName is set.
 runner:
   # Each makes one backup at a time. 0 leaves the backups to runners outside Kubernetes.
   replicas: 1
@@ -173,6 +180,7 @@ sidecars:
     registrar: registry.k8s.io/sig-storage/csi-node-driver-registrar:v2.17.0
     healthMonitor: registry.k8s.io/sig-storage/csi-external-health-monitor-controller:v0.18.0
     snapshotMetadata: registry.k8s.io/sig-storage/csi-snapshot-metadata:v1.1.0
+    csiAddons: quay.io/csiaddons/k8s-sidecar:v0.14.0
   # The time limit for a call to the driver.
   timeout: 60s
   resources:

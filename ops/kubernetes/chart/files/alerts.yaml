@@ -405,6 +405,32 @@ groups:
       description: Give their users new tokens, and revoke the old ones.
       command: ashlar status
 
+  # ---- replication ----
+  - alert: AshlarReplicationLate
+    expr: max(ashlar_cluster_problems{kind="replication-lag"}) > 0
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: the replica of a group is behind
+      description: A failover now would lose more than planned.
+      command: ashlar status
+  - alert: AshlarSplitBrain
+    expr: max(ashlar_cluster_problems{kind="replication-split-brain"}) > 0
+    for: 1m
+    labels: {severity: critical}
+    annotations:
+      summary: both clusters of a replication group have been its primary
+      description: Stop the application at one site, and rejoin there.
+      command: ashlar status
+  - alert: AshlarRemoteFailing
+    expr: max(ashlar_cluster_problems{kind="replication-remote"}) > 0
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: this cluster cannot pull from a remote
+      description: Check its address and token, and that a runner is alive.
+      command: ashlar status
+
   # ---- the management API ----
   - alert: AshlarApiDown
     expr: up{job="ashlar-api"} == 0

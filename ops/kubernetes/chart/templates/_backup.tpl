@@ -5,7 +5,7 @@ chart has no 'backup' and no 'runner'. The controller's Secrets are optional, be
 
 {{/* Not empty if the chart runs runners. */}}
 {{- define "ashlar.hasRunners" -}}
-{{- if and (.Values.backup).store (.Values.runner).replicas }}true{{ end }}
+{{- if and (or (.Values.backup).store (.Values.replication).secretName) (.Values.runner).replicas }}true{{ end }}
 {{- end }}
 
 {{- define "ashlar.backupArguments" -}}

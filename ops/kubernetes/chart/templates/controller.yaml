@@ -80,6 +80,28 @@ spec:
         {{- end }}
         {{- include "ashlar.sidecar" (list . "snapshotter" $snapshotter) | nindent 8 }}
         {{- end }}
+        {{- if (.Values.replication).csiAddons }}
+        - name: csi-addons
+          image: {{ required "replication.csiAddons needs sidecars.images.csiAddons" .Values.sidecars.images.csiAddons | quote }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          args:
+            - --csi-addons-address=/csi/csi.sock
+            - --controller-port=9070
+            - --node-id=$(NODE)
+            - --namespace=$(NAMESPACE)
+            - --pod=$(POD)
+            - --pod-uid=$(POD_UID)
+          env:
+            {{- range $name, $field := dict "NODE" "spec.nodeName" "NAMESPACE" "metadata.namespace" "POD" "metadata.name" "POD_UID" "metadata.uid" }}
+            {{- include "ashlar.fieldVariable" (list $name $field) | nindent 12 }}
+            {{- end }}
+          resources:
+            {{- toYaml .Values.sidecars.resources | nindent 12 }}
+          {{- include "ashlar.unprivileged" . | nindent 10 }}
+          volumeMounts:
+            - name: socket
+              mountPath: /csi
+        {{- end }}
         {{- if .Values.healthMonitor.enabled }}
         {{- include "ashlar.sidecar" (list . "healthMonitor" $elected) | nindent 8 }}
         {{- end }}

@@ -54,6 +54,11 @@ rules:
   - apiGroups: [groupsnapshot.storage.k8s.io]
     resources: [volumegroupsnapshotcontents/status]
     verbs: [update, patch]
+  {{- if (.Values.replication).csiAddons }}
+  - apiGroups: [authentication.k8s.io]
+    resources: [tokenreviews]
+    verbs: [create]
+  {{- end }}
   {{- if .Values.snapshotMetadata.enabled }}
   - apiGroups: [cbt.storage.k8s.io]
     resources: [snapshotmetadataservices]
@@ -87,6 +92,14 @@ rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [get, list, watch, create, update, delete]
+  {{- if (.Values.replication).csiAddons }}
+  - apiGroups: [csiaddons.openshift.io]
+    resources: [csiaddonsnodes]
+    verbs: [get, list, watch, create, update, delete]
+  - apiGroups: [apps]
+    resources: [replicasets]
+    verbs: [get]
+  {{- end }}
   {{- if .Values.storageCapacity.enabled }}
   - apiGroups: [storage.k8s.io]
     resources: [csistoragecapacities]

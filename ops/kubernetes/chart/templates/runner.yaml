@@ -1,5 +1,5 @@
 {{- if include "ashlar.hasRunners" . }}
-# The runners make the scheduled backups. They keep no state, and accept connections only for metrics and probes.
+# The runners make the scheduled backups and pull replicas. They keep no state, and accept connections only for metrics and probes.
 apiVersion: v1
 kind: Service
 metadata:
@@ -52,10 +52,25 @@ spec:
             {{- if .Values.tls.secretName }}
             {{- include "ashlar.tlsMount" . | nindent 12 }}
             {{- end }}
+            {{- if (.Values.replication).secretName }}
+            - {name: remotes, mountPath: /etc/ashlar/remotes, readOnly: true}
+            {{- if .Values.masterKey.secretName }}
+            {{- include "ashlar.masterKeyMount" . | nindent 12 }}
+            {{- end }}
+            {{- end }}
             {{- include "ashlar.backupMounts" . | trim | nindent 12 }}
       volumes:
         {{- if .Values.tls.secretName }}
         {{- include "ashlar.tlsVolume" . | nindent 8 }}
+        {{- end }}
+        {{- if (.Values.replication).secretName }}
+        - name: remotes
+          secret:
+            secretName: {{ .Values.replication.secretName | quote }}
+            defaultMode: 288 # 0440
+        {{- if .Values.masterKey.secretName }}
+        {{- include "ashlar.masterKeyVolume" . | nindent 8 }}
+        {{- end }}
         {{- end }}
         {{- include "ashlar.backupVolumes" (list . false) | trim | nindent 8 }}
 {{- end }}

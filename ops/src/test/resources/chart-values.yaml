@@ -25,6 +25,7 @@ node: {attach: fuse, maxVolumes: 100, trimEvery: 1d, kubeletDir: /var/lib/k0s/ku
 topology: {enabled: true}
 storageCapacity: {enabled: true}
 healthMonitor: {enabled: true}
+replication: {secretName: remotes, csiAddons: true}
 snapshotMetadata: {enabled: true, secretName: changed-blocks, caCert: "-----BEGIN CERTIFICATE-----"}
 storageClass:
   default: true

@@ -139,6 +139,7 @@ public final class Driver implements AutoCloseable {
             new GroupSnapshots(cluster, snapshots, locks).addTo(methods);
             new SnapshotMetadata(cluster).addTo(methods);
             new Listing(cluster).addTo(methods);
+            new VolumeReplication(cluster, locks).addTo(methods);
             methods.add(
                     "Controller/ControllerGetCapabilities",
                     Nothing.class,

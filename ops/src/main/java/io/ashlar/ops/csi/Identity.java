@@ -38,6 +38,8 @@ final class Identity {
         methods.add("Identity/GetPluginInfo", Nothing.class, _ -> info());
         methods.add("Identity/GetPluginCapabilities", Nothing.class, _ -> capabilities());
         methods.add("Identity/Probe", Nothing.class, _ -> ready());
+        methods.add("identity.Identity/GetIdentity", Nothing.class, _ -> info());
+        methods.add("identity.Identity/Probe", Nothing.class, _ -> ready());
     }
 
     private static PluginInfo info() {

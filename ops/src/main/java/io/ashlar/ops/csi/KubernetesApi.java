@@ -3,6 +3,7 @@ package io.ashlar.ops.csi;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ashlar.common.config.TrustedAuthorities;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
@@ -17,10 +18,6 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -28,9 +25,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
 
 /**
  * A client of the Kubernetes API server. It reads the service account's token and CA certificate
@@ -172,12 +167,10 @@ final class KubernetesApi implements Kubernetes {
             }
         } catch (IOException e) {
             throw failure(Reason.of(e));
-        } catch (GeneralSecurityException e) {
-            throw failure(account.resolve("ca.crt") + ": " + e.getMessage());
         }
     }
 
-    private HttpURLConnection open(String path) throws IOException, GeneralSecurityException {
+    private HttpURLConnection open(String path) throws IOException {
         // The proxy variables in the controller's environment are meant for the backup store.
         HttpURLConnection connection =
                 (HttpURLConnection)
@@ -194,21 +187,12 @@ final class KubernetesApi implements Kubernetes {
         return connection;
     }
 
-    private SSLSocketFactory sockets() throws IOException, GeneralSecurityException {
-        KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-        trusted.load(null, null);
-        try (InputStream in = Files.newInputStream(account.resolve("ca.crt"))) {
-            for (Certificate each :
-                    CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-                trusted.setCertificateEntry("ca-" + trusted.size(), each);
-            }
+    private SSLSocketFactory sockets() {
+        try {
+            return TrustedAuthorities.context(account.resolve("ca.crt")).getSocketFactory();
+        } catch (StorageException e) {
+            throw failure(String.valueOf(e.getMessage()));
         }
-        TrustManagerFactory trust =
-                TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(trusted);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
-        return context.getSocketFactory();
     }
 
     private Optional<JsonNode> answer(HttpURLConnection connection) throws IOException {

@@ -13,6 +13,7 @@ import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.ops.csi.message.ControllerCalls.Known;
 import io.ashlar.ops.csi.message.ControllerCalls.ListVolumes;
 import io.ashlar.ops.csi.message.ControllerCalls.OneVolume;
@@ -89,7 +90,9 @@ final class Listing {
                         new Volume.Status(
                                 volume.publications().rows().stream()
                                         .map(Publication::node)
-                                        .filter(node -> !node.equals(RewriteRow.NODE))
+                                        .filter(node ->
+                                                !node.equals(RewriteRow.NODE)
+                                                        && !node.equals(ReplicationRow.NODE))
                                         .toList(),
                                 Optional.of(
                                         Optional.ofNullable(conditions.get(volume.id()))

@@ -26,7 +26,7 @@ final class Methods implements Rpc.Service {
 
     private final Map<String, BiConsumer<byte[], Consumer<byte[]>>> methods = new HashMap<>();
 
-    /** Adds a method of {@code csi.v1}. */
+    /** Adds a method. Its package is {@code csi.v1}, unless the name has one. */
     <Q extends Record> void add(String name, Class<Q> request, Function<Q, Record> answer) {
         addStream(name, request, (decoded, responses) -> responses.accept(answer.apply(decoded)));
     }
@@ -35,7 +35,7 @@ final class Methods implements Rpc.Service {
     <Q extends Record> void addStream(
             String name, Class<Q> request, BiConsumer<Q, Consumer<Record>> answer) {
         methods.put(
-                "csi.v1." + name,
+                name.contains(".") ? name : "csi.v1." + name,
                 (bytes, responses) ->
                         answer.accept(
                                 Messages.decode(request, bytes),
