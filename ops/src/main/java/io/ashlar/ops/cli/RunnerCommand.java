@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "runner",
         description = {
-            "Runs scheduled backups, one at a time.",
+            "Runs scheduled backups, one at a time, and pulls replicas from remotes.",
             "Each runner needs the stores, key files and S3 credentials of all schedules."
         })
 final class RunnerCommand implements Runnable {

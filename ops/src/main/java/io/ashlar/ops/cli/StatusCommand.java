@@ -4,14 +4,18 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query.ListServers;
 import io.ashlar.metadata.api.Query.ShowStatus;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.metadata.raft.PeerSurvey;
 import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.action.MetadataRequests;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.explain.BalanceSummary;
+import io.ashlar.ops.replication.ReplicationGroups;
 import io.ashlar.ops.report.ClusterVersions;
 import io.ashlar.ops.report.OutagesReport;
 import io.ashlar.ops.report.PeerReport;
+import io.ashlar.ops.report.ReplicationReport;
 import io.ashlar.ops.report.StatusReport;
 import io.ashlar.ops.report.VersionedStatusReport;
 import java.util.List;
@@ -33,7 +37,8 @@ final class StatusCommand implements Runnable {
             Answer.Status status,
             OutagesReport outages,
             Answer.Servers servers,
-            Optional<Answer.Balance> balance) {
+            Optional<Answer.Balance> balance,
+            Optional<ReplicationReport.Summary> replication) {
         static State ask(MetadataClient metadata) {
             Answer.Status status =
                     Answers.expect(metadata.ask(new ShowStatus()), Answer.Status.class);
@@ -41,7 +46,10 @@ final class StatusCommand implements Runnable {
                     status,
                     OutagesReport.ask(metadata, status),
                     Answers.expect(metadata.ask(new ListServers(true)), Answer.Servers.class),
-                    BalanceSummary.ask(metadata));
+                    BalanceSummary.ask(metadata),
+                    Rejections.ifSupported(
+                                    new ReplicationGroups(MetadataRequests.over(metadata))::all)
+                            .flatMap(ReplicationReport.Summary::of));
         }
     }
 
@@ -69,7 +77,8 @@ final class StatusCommand implements Runnable {
                         report,
                         state.outages(),
                         ClusterVersions.of(
-                                PeerVersions.ask(session, peers, status), state.servers())));
+                                PeerVersions.ask(session, peers, status), state.servers()),
+                        state.replication()));
     }
 
     private static PeerReport report(PeerState peer, Answer.Status status) {

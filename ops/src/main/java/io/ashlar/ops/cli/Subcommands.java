@@ -49,6 +49,8 @@ final class Subcommands {
                                 new BackupCommands(session, err, Confirmation.onTerminal()),
                                 session,
                                 err));
+        all.put("replication", () -> new ReplicationCommands(session));
+        all.put("remote", () -> new RemoteCommands(session));
         all.put("rewrite", () -> new RewriteCommands(session, err));
         all.put("hold", () -> new HoldCommands(session));
         all.put("bench", () -> new BenchCommand(session, err));

@@ -5,6 +5,7 @@ import io.ashlar.common.config.Period;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.StorageQuota;
+import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.ops.action.Tokens;
 import io.ashlar.ops.cli.session.OutputFormat;
 import io.ashlar.ops.cli.session.Session;
@@ -43,8 +44,14 @@ final class TokenCommands {
                             required = true,
                             paramLabel = "ROLE",
                             description =
-                                    "viewer only reads; volumes also changes volumes; admin also changes servers and settings.")
+                                    "viewer only reads; volumes also changes volumes; admin also changes servers and settings; replication only pulls what is offered to its remote.")
                     Role role,
+            @Option(
+                            names = "--remote",
+                            paramLabel = "NAME",
+                            description =
+                                    "For the role replication: this cluster's name for the one that gets the token.")
+                    Optional<String> remote,
             @Option(
                             names = "--prefix",
                             defaultValue = "",
@@ -101,7 +108,11 @@ final class TokenCommands {
                         stored.bytes(), snapshots, snapshotBytes.map(ByteSize::bytes).orElse(0L));
         Tokens.Request request =
                 new Tokens.Request(
-                        name, role, prefix, quota, Duration.ofSeconds(lifetime.seconds()));
+                        name,
+                        role,
+                        remote.map(RemoteRow::tokenPrefix).orElse("") + prefix,
+                        quota,
+                        Duration.ofSeconds(lifetime.seconds()));
         Tokens.Created created =
                 session.withClient(metadata ->
                         snapshotBytes.isPresent()

@@ -62,7 +62,11 @@ final class ProblemFindings {
                     Problem.HOST_UNAUTHENTICATED,
                     Urgency.AT_RISK,
                     Problem.PEER_DOWN,
-                    Urgency.DEGRADED);
+                    Urgency.DEGRADED,
+                    Problem.REPLICATION_LAG,
+                    Urgency.DEGRADED,
+                    Problem.SPLIT_BRAIN,
+                    Urgency.AT_RISK);
 
     /** The message of a failed schedule has only the cause. */
     private static final String SCHEDULE_REMEDY =

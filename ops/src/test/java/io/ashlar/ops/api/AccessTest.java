@@ -12,6 +12,7 @@ import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.Role;
+import io.ashlar.metadata.model.replication.RemoteRow;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,8 +31,8 @@ class AccessTest {
 
     /**
      * Every route: the kinds of token that may use it, and a well-formed body. The kinds are p
-     * (viewer with a prefix), v (viewer), P (volumes with a prefix), V (volumes) and A (admin). In
-     * a body, VOLUME stands for a volume's name.
+     * (viewer with a prefix), v (viewer), P (volumes with a prefix), V (volumes), R (replication)
+     * and A (admin). In a body, VOLUME stands for a volume's name.
      */
     private static final String ROUTES =
             """
@@ -99,6 +100,22 @@ class AccessTest {
             streamEvents pvPVA
             listJobs pvPVA
             getJob pvPVA
+            listRemotes vVA
+            setRemote A {}
+            removeRemote A
+            listOffers R
+            exchangePoint R {'id':'00000000-0000-0000-0000-000000000001','cluster':'x','role':'replica','lagMillis':0,'action':'status','point':0,'lastBytes':0,'lastMillis':0}
+            listPointChanges R {'id':'00000000-0000-0000-0000-000000000001','volume':0,'offset':0}
+            readPoint R {'id':'00000000-0000-0000-0000-000000000001','volume':0,'ranges':[]}
+            listReplications pvPVA
+            createReplication PVA {'name':'a-new','remote':'s','volumes':['VOLUME']}
+            getReplication pvPVA
+            changeReplication PVA {}
+            deleteReplication PVA
+            demoteReplication PVA
+            promoteReplication PVA {}
+            rejoinReplication PVA
+            testReplication PVA {}
             setCompression PVA {'compression':'off'}
             getPublication pvPVA
             getBackup pvPVA
@@ -149,10 +166,11 @@ class AccessTest {
                 String[] row = Objects.requireNonNull(rows.remove(id), id + " is not in the table");
                 String target =
                         path.getKey()
-                                .replaceAll("\\{(snapshot|backup|node)}", "s")
+                                .replaceAll("\\{(snapshot|backup|node|remote)}", "s")
                                 .replaceAll("\\{(job|device)}", FakeCluster.DEVICE)
                                 .replace("{store}", "main")
-                                .replaceAll("\\{(schedule|selector|group)}", "999")
+                                .replace("{replication}", "{volume}")
+                                .replaceAll("\\{(schedule|selector|group|point)}", "999")
                                 .replace("{server}", "server-1")
                                 .replace(
                                         "/stream",
@@ -189,11 +207,18 @@ class AccessTest {
     void eachKindOfTokenMayUseExactlyItsRoutes() {
         Map<String, ApiClient> clients =
                 Map.of(
-                        "p", api.client("p", Role.VIEWER, "a-", Quota.NONE),
-                        "v", api.client("v", Role.VIEWER, "", Quota.NONE),
-                        "P", tenant,
-                        "V", api.client("volumes", Role.VOLUMES, "", Quota.NONE),
-                        "A", api.admin);
+                        "p",
+                        api.client("p", Role.VIEWER, "a-", Quota.NONE),
+                        "v",
+                        api.client("v", Role.VIEWER, "", Quota.NONE),
+                        "P",
+                        tenant,
+                        "R",
+                        api.client("r", Role.REPLICATION, RemoteRow.tokenPrefix("dr"), Quota.NONE),
+                        "V",
+                        api.client("volumes", Role.VOLUMES, "", Quota.NONE),
+                        "A",
+                        api.admin);
         for (Probe probe : probes()) {
             clients.forEach((kind, client) -> {
                 ApiClient.Reply reply = client.send(probe.on("a-missing"));
@@ -238,7 +263,7 @@ class AccessTest {
                         .filter(probe -> probe.allowed.contains("P"))
                         .filter(probe -> !probe.on("x").equals(probe.on("y")))
                         .toList();
-        assertEquals(37, naming.size());
+        assertEquals(45, naming.size());
         for (Probe probe : naming) {
             ApiClient.Reply reply = tenant.send(probe.on("b-secret"));
             reply.expectProblem(403, "DENIED", "start with 'a-'");
@@ -350,6 +375,8 @@ class AccessTest {
                         "POST /v1/volumes/q-1/snapshots/s/clone {'name':'q-3'}")) {
             limited.send(request).expectProblem(403, "OVER_QUOTA", "");
         }
+        limited.send("POST /v1/replications {'name':'q-g','remote':'r','volumes':['q-1']}")
+                .expectProblem(403, "DENIED", "quota");
         assertEquals(2 << 20, limited.send("GET /v1/token").expect(200).get("usedBytes").asLong());
     }
 

@@ -7,10 +7,11 @@ import io.ashlar.metadata.model.TokenRow;
 
 /** Which tokens may use a route. A token with a prefix is also limited to the volumes under it. */
 public enum Access {
-    READ("any token"),
+    READ("the role viewer, volumes or admin"),
     READ_CLUSTER("a token without a prefix"),
     CHANGE_VOLUMES("the role volumes or admin"),
-    CHANGE_CLUSTER("the role admin");
+    CHANGE_CLUSTER("the role admin"),
+    REPLICATE("the role replication");
 
     private final String requirement;
 
@@ -28,9 +29,10 @@ public enum Access {
     public void check(TokenRow token) {
         boolean allowed =
                 switch (this) {
-                    case READ -> true;
+                    case READ -> token.role() != Role.REPLICATION;
+                    case REPLICATE -> token.role() == Role.REPLICATION;
                     case READ_CLUSTER -> token.prefix().isEmpty();
-                    case CHANGE_VOLUMES -> token.role() != Role.VIEWER;
+                    case CHANGE_VOLUMES -> token.role().compareTo(Role.VOLUMES) >= 0;
                     case CHANGE_CLUSTER -> token.role() == Role.ADMIN;
                 };
         if (!allowed) {

@@ -89,6 +89,13 @@ public final class OpenApi {
         success.put(
                 "description", route.status() == 202 ? "The job has been accepted." : "Success.");
         declared.result.ifPresent(result -> content(success, Bodies.MEDIA_TYPE, result));
+        if (declared.binary) {
+            success.putObject("content")
+                    .putObject(Route.BINARY_TYPE)
+                    .putObject("schema")
+                    .put("type", "string")
+                    .put("format", "binary");
+        }
         if (declared.streams) {
             content(success, Route.STREAM_TYPE, Shape.Scalar.STRING);
         }

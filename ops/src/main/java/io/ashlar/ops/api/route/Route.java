@@ -25,6 +25,7 @@ import java.util.function.Function;
 public final class Route {
 
     static final String STREAM_TYPE = "text/event-stream";
+    static final String BINARY_TYPE = "application/octet-stream";
 
     /** Runs a checked request. */
     private interface Handler {
@@ -63,6 +64,7 @@ public final class Route {
         Optional<Shape> body = Optional.empty();
         Optional<Shape> result = Optional.empty();
         boolean streams;
+        boolean binary;
 
         private Builder(String method, String path, String id, Access access, String description) {
             this.method = method;
@@ -101,6 +103,23 @@ public final class Route {
                         B parsed = Bodies.read(request, shape, input);
                         out.send(
                                 response(request, status, work.apply(calls.apply(parsed), parsed)));
+                    });
+        }
+
+        /** Answers a request that has a body with bytes. */
+        public <B extends Record> Route sendsBytes(
+                Class<B> input, BiFunction<Call, B, byte[]> work) {
+            Shape shape = Shape.of(input);
+            body = Optional.of(shape);
+            binary = true;
+            return new Route(
+                    this,
+                    200,
+                    (request, calls, out) -> {
+                        B parsed = Bodies.read(request, shape, input);
+                        out.send(
+                                Response.of(
+                                        200, BINARY_TYPE, work.apply(calls.apply(parsed), parsed)));
                     });
         }
 
