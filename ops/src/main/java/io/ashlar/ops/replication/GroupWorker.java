@@ -105,7 +105,9 @@ final class GroupWorker {
 
         Next run() {
             if (state.role().offers()) {
-                call(PeerCall.Action.STATUS, 0);
+                if (!status.peerCluster().isEmpty()) {
+                    call(PeerCall.Action.STATUS, 0);
+                }
                 return idle();
             }
             if (state.runner() != runner || state.losses() != group.view().losses()) {

@@ -1,5 +1,6 @@
 package io.ashlar.ops.replication;
 
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.time.Backoff;
 import io.ashlar.metadata.api.Answer;
@@ -168,7 +169,9 @@ final class RemoteSession implements AutoCloseable {
                         e instanceof StorageException
                                 ? String.valueOf(e.getMessage())
                                 : e.toString();
-                if (!reason.equals(failure)) {
+                if (!reason.equals(failure)
+                        && !(e instanceof StorageException refusal
+                                && refusal.code() == ErrorCode.FENCED)) {
                     LOG.warn("replication group {}: {}", row.name(), reason);
                 }
                 retryNanos = System.nanoTime() + retry.next().toNanos();
