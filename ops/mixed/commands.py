@@ -26,7 +26,9 @@ class CommandFailed(Unavailable):
 
 
 class Commands:
-    def __init__(self, launcher: pathlib.Path, journal: Journal, threads: Threads) -> None:
+    def __init__(self, launcher: pathlib.Path, journal: Journal, threads: Threads,
+                 metadata: str = METADATA) -> None:
+        self._metadata = metadata
         self._launcher, self._journal, self._threads = launcher, journal, threads
         self._running: set[subprocess.Popen[str]] = set()
         self.usual_seconds = 1.0  # average command duration, used to time faults
@@ -59,8 +61,9 @@ class Commands:
         line, started = " ".join(map(str, words)), time.monotonic()
         self._journal.note(f"command: {line} ...")
         with subprocess.Popen(
-                ["setpriv", "--pdeathsig", "KILL", str(self._launcher), "--metadata", METADATA,
-                 "-o", "json", *map(str, words)], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                ["setpriv", "--pdeathsig", "KILL", str(self._launcher), "--metadata",
+                 self._metadata, "-o", "json", *map(str, words)],
+                stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                 stderr=subprocess.PIPE, text=True, start_new_session=True) as process:
             self._running.add(process)
             if kill_when:

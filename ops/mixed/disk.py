@@ -10,7 +10,8 @@ from .errors import SetupError
 
 TOOLS = {"unshare": "util-linux", "setpriv": "util-linux", "fsfreeze": "util-linux",
          "nsenter": "util-linux", "mount": "mount", "ip": "iproute2", "mkfs.ext4": "e2fsprogs",
-         "mkfs.xfs": "xfsprogs", "xfs_io": "xfsprogs"}
+         "mkfs.xfs": "xfsprogs", "xfs_io": "xfsprogs", "qemu-io": "qemu-utils",
+         "nbdcopy": "libnbd-bin"}
 
 
 def run(*words: object) -> None:

@@ -90,7 +90,7 @@ def _run(options: argparse.Namespace, scratch: pathlib.Path) -> int:
 
     out = (options.out or pathlib.Path(tempfile.mkdtemp(prefix="ashlar-mixed-logs-"))).resolve()
     out.mkdir(parents=True, exist_ok=True)
-    for name in [*MACHINES, "csi", "runner", "api"]:
+    for name in [*MACHINES, "csi", "runner", "api", "site"]:
         (out / f"{name}.log").unlink(missing_ok=True)
     os.environ["TMPDIR"] = str(scratch)  # killed JVMs leave their native libraries there
     world = World(options.launcher.resolve(), scratch, out, random.Random(options.seed))

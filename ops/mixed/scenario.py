@@ -6,7 +6,7 @@ import time
 from collections.abc import Sequence
 
 from . import (api_operations, checks, composites, csi_operations,  # noqa: F401 - they register
-               damage, faults, health, placement, rewrites, rollbacks, space)
+               damage, faults, health, placement, replication, rewrites, rollbacks, space)
 from .client import REQUESTS
 from .deck import Deck
 from .errors import SetupError

@@ -25,7 +25,7 @@ class DatabaseIT {
             Integer.getInteger("ashlar.snapshots", TestForm.choose(3, 12));
     private static final int SERVERS = 3;
     private static final Duration LIMIT = Duration.ofMinutes(5);
-    private static final String SCRIPT =
+    static final String SCRIPT =
             Path.of("src", "test", "sh", "database").toAbsolutePath().toString();
 
     @BeforeAll
@@ -38,7 +38,7 @@ class DatabaseIT {
         Program.require(root && devices, "needs root, FUSE and loop devices to mount");
     }
 
-    private static String database(String... words) {
+    static String database(String... words) {
         String[] command = new String[words.length + 1];
         command[0] = SCRIPT;
         System.arraycopy(words, 0, command, 1, words.length);
@@ -46,7 +46,7 @@ class DatabaseIT {
     }
 
     /** The two volumes of one database, mounted where the database script expects them. */
-    private record Mounted(Path base) implements AutoCloseable {
+    record Mounted(Path base) implements AutoCloseable {
 
         static Mounted at(LocalCluster cluster, Path base, String tables, String log)
                 throws IOException {

@@ -1,0 +1,68 @@
+"""A second cluster of one server, without faults, that replicates with the cluster under test."""
+
+import contextlib
+import subprocess
+from collections.abc import Iterator
+
+from .cluster import METADATA
+from .commands import Commands, Json
+from .content import MIB, SECTOR
+from .errors import Unavailable
+from .image import Image
+from .task import Task
+
+_GROUP, _PEER, _NBD, _API, _MAIN_API = (f"127.0.0.1:{port}" for port in range(19980, 19985))
+
+
+class SecondSite:
+    def __init__(self, task: Task) -> None:
+        self._task, world = task, task.world
+        self.name = task.name("site")  # each cluster's name for the other, and that of the group
+        self.commands = Commands(world.cluster.launcher, world.journal, world.threads, _GROUP)
+
+    @contextlib.contextmanager
+    def running(self) -> Iterator[None]:
+        """Also runs an API instance and a runner for the cluster under test."""
+        world = self._task.world
+        home, keys = world.scratch / self.name, world.cluster.key_files
+        home.mkdir()
+        daemons: list[list[object]] = [
+            [_GROUP, "metadata", "--id", "m", "--peers", f"m@{_GROUP}", "--dir", home / "metadata"],
+            [_GROUP, "server", "--name", "s", "--dir", home / "server", "--master-key", keys[1],
+             "--device", f"{home}/device={1024 * MIB}", "--peer", _PEER, "--nbd", _NBD],
+            [_GROUP, "api", "--listen", _API], [_GROUP, "runner"],
+            [METADATA, "api", "--listen", _MAIN_API], [METADATA, "runner", "--name", self.name]]
+        with contextlib.ExitStack() as stack:
+            for words in daemons:
+                process = stack.enter_context(world.cluster.spawn("site", "--metadata", *words))
+                stack.callback(process.kill)
+            for issuer, user, api, key in ((world.commands, self.commands, _MAIN_API, keys[1]),
+                                           (self.commands, world.commands, _API, keys[0])):
+                token = home / api
+                token.write_text(issuer.require("token", "create", self.name, "--role",
+                                                "replication", "--remote", self.name)["secret"])
+                user.require("remote", "add", self.name, "--url", f"http://{api}", "--mirrors", 1,
+                             "--token-file", token, "--master-key", key, "--keep", 2)
+            yield
+            world.commands.require("remote", "remove", self.name)
+
+    def replication(self, verb: str, *words: object) -> Json:
+        return self.commands.require("replication", verb, self.name, *words)
+
+    def write(self, volume: str, image: Image, sectors: range, tag: int) -> None:
+        image.put(sectors, tag)
+        file = self._task.world.scratch / self.name / "data"
+        file.write_bytes(image.render(sectors))
+        request = f"write -s {file} {sectors.start * SECTOR} {len(sectors) * SECTOR}"
+        self._run("qemu-io", "-f", "raw", "-c", request, f"nbd://{_NBD}/{volume}")
+
+    def read(self, export: str) -> bytes:
+        return self._run("nbdcopy", f"nbd://{_NBD}/{export}", "-")
+
+    def _run(self, *command: str) -> bytes:
+        def attempt() -> bytes:
+            done = subprocess.run(command, capture_output=True, timeout=120)
+            if done.returncode:
+                raise Unavailable(done.stderr.decode())
+            return done.stdout
+        return self._task.retry(attempt)

@@ -1,0 +1,154 @@
+package io.ashlar.ops.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.metadata.model.replication.ReplicationRow;
+import io.ashlar.metadata.model.replication.ReplicationState;
+import io.ashlar.ops.action.MetadataRequests;
+import io.ashlar.ops.replication.ReplicationGroups;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Replicates PostgreSQL, with its tables and its log on two volumes, between two clusters. {@code
+ * -Dashlar.promotions} sets the number of forced promotions.
+ */
+@Tag("long")
+@Tag("exclusive") // a group snapshot fails if it holds writes back for 500 ms
+class ReplicationIT {
+    private static final int PROMOTIONS =
+            Integer.getInteger("ashlar.promotions", TestForm.choose(2, 30));
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+
+    private record Site(LocalCluster cluster, Program api) implements AutoCloseable {
+        static Site start(String name) {
+            LocalCluster cluster =
+                    LocalCluster.start(
+                            name,
+                            "--servers=1",
+                            "--peers=1",
+                            "--runners=1",
+                            "--device-bytes=" + (8L << 30));
+            return new Site(cluster, cluster.daemon("api", "--listen", address(cluster)));
+        }
+
+        /** The port that a second server would have. */
+        private static String address(LocalCluster cluster) {
+            return "127.0.0.1:" + (cluster.nbd("server-1").port() + 1);
+        }
+
+        String run(String line) {
+            return cluster.ashlar(line.split(" ", -1));
+        }
+
+        void pullFrom(Site other, Path token) throws IOException {
+            Files.writeString(
+                    token,
+                    LocalCluster.json(
+                                    other.run(
+                                            "token create other --role replication --remote other --json"))
+                            .get("secret")
+                            .asText());
+            run(
+                    "remote add other --keep 2 --url http://%s --token-file %s"
+                            .formatted(address(other.cluster), token));
+        }
+
+        ReplicationRow await(String what, Predicate<ReplicationRow> wanted) {
+            return Await.until(
+                            what,
+                            LIMIT,
+                            () ->
+                                    new ReplicationGroups(MetadataRequests.over(cluster.metadata()))
+                                            .find("shop")
+                                            .map(ReplicationGroups.Found::row),
+                            row -> row.filter(wanted).isPresent())
+                    .orElseThrow();
+        }
+
+        /** Recovers and checks the database, and returns its number of transactions. */
+        long check(Path base) throws IOException {
+            try (DatabaseIT.Mounted copy = DatabaseIT.Mounted.at(cluster, base, "tables", "log")) {
+                DatabaseIT.database("start", copy.base().toString());
+                return transactions(base);
+            }
+        }
+
+        @Override
+        public void close() {
+            try (cluster) {
+                api.close();
+            }
+        }
+    }
+
+    private static long transactions(Path base) {
+        return Long.parseLong(
+                DatabaseIT.database("check", base.toString()).lines().toList().getLast());
+    }
+
+    @Test
+    void aDatabaseIsSoundAfterEveryPromotion() throws IOException {
+        DatabaseIT.findWhatIsNeeded();
+        Path home = Files.createTempDirectory("ashlar-replication-");
+        Program.run(LIMIT, "chmod", "755", home.toString());
+        try (Site main = Site.start("replication-main");
+                Site standby = Site.start("replication-standby")) {
+            main.pullFrom(standby, home.resolve("standby.token"));
+            standby.pullFrom(main, home.resolve("main.token"));
+            main.run("volume create tables --size 1GiB --mirrors 1");
+            main.run("volume create log --size 512MiB --mirrors 1");
+            main.run("replication create shop tables log --remote other --every 5s");
+            long transactions = 0;
+            try (DatabaseIT.Mounted live =
+                    DatabaseIT.Mounted.at(main.cluster, home.resolve("live"), "tables", "log")) {
+                DatabaseIT.database("create", live.base().toString());
+                try (Program load =
+                        Program.start(List.of(DatabaseIT.SCRIPT, "load", live.base().toString()))) {
+                    for (int i = 0; i < PROMOTIONS; i++) {
+                        long found = failOver(standby, home.resolve("copy-" + i), i % 2 == 1);
+                        assertTrue(
+                                found > transactions,
+                                found + " transactions after " + transactions);
+                        transactions = found;
+                    }
+                    assertTrue(load.running(), load::output);
+                }
+            }
+            transactions = main.check(home.resolve("last"));
+            main.run("replication demote shop");
+            standby.run("replication promote shop");
+            assertEquals(transactions, standby.check(home.resolve("moved")));
+        } finally {
+            Program.run(LIMIT, "rm", "-r", home.toString());
+        }
+    }
+
+    /** Forces a promotion, checks the database, and makes the site the replica again. */
+    private static long failOver(Site standby, Path base, boolean duringTransfer)
+            throws IOException {
+        long start = System.currentTimeMillis();
+        standby.await("a new point", row -> row.status().syncedMillis() > start);
+        if (duringTransfer) {
+            standby.run("remote set other --bandwidth 64KiB");
+            standby.await(
+                    "a transfer",
+                    row ->
+                            row.state().content() == ReplicationState.Content.MIXED
+                                    && standby.cluster.volume("tables").coordinator().isPresent());
+        }
+        standby.run("replication promote shop --force --accept-loss");
+        standby.run("remote set other --bandwidth 0");
+        long transactions = standby.check(base);
+        standby.await("a split brain", ReplicationRow::isSplit);
+        standby.run("replication rejoin shop");
+        return transactions;
+    }
+}
