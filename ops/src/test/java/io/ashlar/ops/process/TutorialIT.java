@@ -3,6 +3,7 @@ package io.ashlar.ops.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.common.config.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +43,8 @@ class TutorialIT {
 
     /** Read-only commands whose output lags behind the previous step. */
     private static final Pattern QUERY =
-            Pattern.compile("ashlar (status|explain|events|volume list).*|grep .*");
+            Pattern.compile(
+                    "ashlar (status|explain|events|volume list).*|[ab] replication list.*|grep .*");
 
     /** Everything that differs between two correct runs. */
     private static final Pattern VARIABLE =
@@ -53,6 +55,7 @@ class TutorialIT {
                             "(?<=127\\.0\\.0\\.1:)\\d+", // ports
                             "\\d{4}-\\d\\d-\\d\\d[ T][\\d:.]+Z?|\\d{8}-\\d{6}", // times
                             "(?<=for )\\d+ s\\b|\\b\\d+s\\b", // ages
+                            "\\d+ s(?= +5s)|(?<=point-|diverged-)\\d+", // lags and points
                             "(?<=1 ops; ).*", // qemu-io's duration and rate
                             "(?<=leader metadata-)\\d|(?<=metadata-\\d )(leader|follower)",
                             "(?<=applied index )\\d+",
@@ -64,11 +67,32 @@ class TutorialIT {
     /** The page's {@code export} commands so far: each command runs in a new shell. */
     private final StringBuilder exports = new StringBuilder();
 
+    private final List<Program> background = new ArrayList<>();
+
     @Test
     void commandsPrintWhatThePageShows() throws IOException {
+        follow("tutorial.md");
+    }
+
+    @Test
+    void twoSitesFailOverAsThePageShows() throws IOException {
+        // A stopped cluster keeps its range of ports reserved.
+        for (String site : List.of("A", "B")) {
+            String dir = " --dir " + DIRECTORY_IN_PAGE + "/ports-" + site;
+            String address =
+                    run(
+                            "ops/local-cluster start --servers 1 --peers 1 --device-bytes 1073741824%s; ops/local-cluster env%s | jq -r .metadata; ops/local-cluster stop%s"
+                                    .formatted(dir, dir, dir));
+            exports.append(
+                    "export %s=%d%n".formatted(site, HostPort.parse(address.strip()).port() - 1));
+        }
+        follow("replication-tutorial.md");
+    }
+
+    private void follow(String name) throws IOException {
         Program.require("qemu-io", "qemu-utils");
         Program.require("jq", "jq");
-        String page = Files.readString(Path.of("docs", "tutorial.md"));
+        String page = Files.readString(Path.of("docs", name));
         List<MatchResult> steps = STEP.matcher(page).results().toList();
         assertTrue(steps.size() > 15, "the page has only " + steps.size() + " commands");
 
@@ -89,15 +113,28 @@ class TutorialIT {
             }
             step.appendTail(updated);
         } finally {
+            background.forEach(Program::close);
             run("ops/local-cluster stop --dir " + DIRECTORY_IN_PAGE + " || true");
         }
-        Files.writeString(Path.of("target", "tutorial.md"), updated);
-        assertEquals(List.of(), differences, "if intended: cp ops/target/tutorial.md ops/docs/");
+        Files.writeString(Path.of("target", name), updated);
+        assertEquals(List.of(), differences, "if intended: cp ops/target/" + name + " ops/docs/");
     }
 
     /** Runs a command once, or a query until it prints the expected text or the timeout expires. */
     private String runUntilItPrints(String command, String expected) {
-        if (command.startsWith("export ")) {
+        if (command.endsWith(" &")) {
+            background.add(
+                    Program.start(shell("exec " + command.substring(0, command.length() - 1))));
+            return "";
+        }
+        if (command.startsWith("kill %")) {
+            for (Program job : background) {
+                job.terminate();
+                job.end(COMMAND_TIMEOUT);
+            }
+            return "";
+        }
+        if (command.startsWith("export ") || command.endsWith("; }")) {
             exports.append(command).append('\n');
             return run("");
         }
@@ -117,8 +154,7 @@ class TutorialIT {
 
     /** Returns the standard output and error of a command, which must exit with 0. */
     private String run(String command) {
-        String script = (exports + command).replace(DIRECTORY_IN_PAGE, directory.toString());
-        return Program.run(COMMAND_TIMEOUT, "env", "-C", ROOT.toString(), "bash", "-ec", script)
+        return Program.run(COMMAND_TIMEOUT, shell(command).toArray(String[]::new))
                 .replace(directory.toString(), DIRECTORY_IN_PAGE);
     }
 
@@ -129,5 +165,15 @@ class TutorialIT {
     /** Replaces the variable parts, and the column padding that depends on their width. */
     private static String masked(String output) {
         return VARIABLE.matcher(output).replaceAll("*").replaceAll(" +", " ");
+    }
+
+    private List<String> shell(String command) {
+        return List.of(
+                "env",
+                "-C",
+                ROOT.toString(),
+                "bash",
+                "-ec",
+                (exports + command).replace(DIRECTORY_IN_PAGE, directory.toString()));
     }
 }
