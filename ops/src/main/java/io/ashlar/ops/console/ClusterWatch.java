@@ -5,11 +5,13 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.action.SpaceQueries;
 import io.ashlar.ops.explain.ClusterTables;
 import io.ashlar.ops.explain.Explanation;
 import io.ashlar.ops.explain.Overview;
@@ -23,6 +25,7 @@ import io.ashlar.ops.report.StatusReport;
 import io.ashlar.ops.report.TopReport;
 import io.ashlar.ops.report.VolumeListReport;
 import io.ashlar.ops.report.VolumeReport;
+import io.ashlar.ops.report.VolumeSpaceReport;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -49,7 +52,8 @@ public final class ClusterWatch {
     private record View(State state, Content shown, Optional<ClusterTables> tables) {}
 
     /** The details of one volume: the output of 'volume show' and 'explain'. */
-    private record Detail(VolumeReport volume, Explanation explanation) {}
+    private record Detail(
+            VolumeReport volume, Explanation explanation, Optional<VolumeSpaceReport> space) {}
 
     /** The facts whose change makes the cached health of the volumes obsolete at once. */
     private record Faults(
@@ -248,7 +252,9 @@ public final class ClusterWatch {
                                             VolumeReport.of(view)
                                                     .withBackups(metadata)
                                                     .withHosts(view, metadata),
-                                            VolumeDiagnosis.ask(metadata, view, tables)))
+                                            VolumeDiagnosis.ask(metadata, view, tables),
+                                            Rejections.ifSupported(() ->
+                                                    SpaceQueries.volume(metadata, view.volume()))))
                             .map(detail -> Content.json(Json.line(detail)));
             case Answer.Rejected(ErrorCode code, _) when code == ErrorCode.NOT_FOUND ->
                     Optional.empty();

@@ -3,7 +3,7 @@ import { element, show, table } from './dom.js';
 import { rateCharts } from './rates.js';
 import { fetchJson } from './session.js';
 import { snapshotTable } from './snapshots.js';
-import { count, duration, sentence } from './words.js';
+import { bytes, count, duration, sentence } from './words.js';
 
 /** The number of rows in each table. */
 const MOST = 200;
@@ -44,11 +44,13 @@ export async function refreshDetail() {
   }
 }
 
-function draw({ volume, explanation }) {
+function draw({ volume, explanation, space }) {
   show(above,
     element('div.labels.full', {}, ...labels(volume, Infinity)),
     ...explanation.findings.map((finding) => element('p', {}, `${sentence(finding.what)}. ${finding.doing} ${finding.todo}`)),
     element('p', {}, explanation.outlook),
+    ...(space?.volume.savedBytes
+      ? [element('p', {}, `Compression saves ${bytes(space.volume.savedBytes)} of ${bytes(space.volume.usedBytes)}.`)] : []),
     ...backups(volume),
     element('p', {}, 'Attach at ', ...volume.uris.flatMap((uri, i) => [i ? ' or ' : '', element('code', {}, uri)])),
     ...volume.nvme.slice(0, MOST).map(({ name, host, addresses }) => element('p', {},
