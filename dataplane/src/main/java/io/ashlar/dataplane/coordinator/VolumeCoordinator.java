@@ -25,7 +25,6 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.metadata.model.replication.ReplicationRow;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -116,7 +115,7 @@ public final class VolumeCoordinator {
                     new MirrorLabel(
                             cluster,
                             volume.id(),
-                            ReplicationRow.nameOnDevices(volume),
+                            volume.nameOnDevices(),
                             volume.sizeBytes(),
                             row.id(),
                             row.index(),

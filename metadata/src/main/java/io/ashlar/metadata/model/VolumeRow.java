@@ -1,7 +1,9 @@
 package io.ashlar.metadata.model;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.replication.ReplicationRow;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -352,5 +354,17 @@ public record VolumeRow(
             labels = row.labels;
             formerNames = row.formerNames;
         }
+    }
+
+    /**
+     * Returns the name in its mirror labels. That marks a replica, whose content may be incomplete,
+     * for a rebuild of lost tables.
+     */
+    @Internal
+    public String nameOnDevices() {
+        return name
+                + (publications.of(ReplicationRow.NODE).isPresent()
+                        ? ReplicationRow.MIRROR_SUFFIX
+                        : "");
     }
 }

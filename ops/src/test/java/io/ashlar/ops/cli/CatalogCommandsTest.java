@@ -68,8 +68,18 @@ class CatalogCommandsTest {
             train: CreateVolume
             token create: CreateToken CreateLimitedToken
             token revoke: RevokeToken
-            runner: RegisterRunner RemoveRunner RecordBackup EndJob StartDrill CreateDrillVolume DeleteDrillVolume EndDrill ReportCertificates
-            api: OnBehalf IfMatch RecordRequest StartOperation UpdateOperation
+            remote add: SetRemote
+            remote set: SetRemote
+            remote remove: RemoveRemote
+            replication create: CreateReplication
+            replication set: ConfigureReplication
+            replication delete: DeleteReplication
+            replication test: CloneSnapshot DeleteVolume
+            replication demote: ChangeRole
+            replication promote: ChangeRole
+            replication rejoin: ChangeRole
+            runner: RegisterRunner RemoveRunner RecordBackup EndJob StartDrill CreateDrillVolume DeleteDrillVolume EndDrill ReportCertificates ReportRemote CreateReplication AdvanceReplication
+            api: OnBehalf IfMatch RecordRequest StartOperation UpdateOperation ServePeer
             csi: CreateVolume CloneSnapshot GrowVolume ConfigureVolume DeleteVolume PublishVolume UnpublishVolume PlanSnapshots DeleteSnapshot
             """;
 
@@ -85,7 +95,7 @@ class CatalogCommandsTest {
             device verify, balance, token list, metadata add, metadata check, metadata export,
             metadata import, metadata override, metadata readdress, metadata rebuild,
             metadata remove, metadata transfer, config check, config example,
-            config init, completion
+            config init, completion, remote list, replication list, replication show
             """;
 
     private static Stream<String> leaves(CommandLine command) {

@@ -73,6 +73,7 @@ class ClusterRemediesTest extends Remedies {
                         VolumeRemediesTest.class,
                         ServerRemediesTest.class,
                         HostRemediesTest.class,
+                        ReplicationRemediesTest.class,
                         ClusterRemediesTest.class)
                 .flatMap(tests -> Stream.of(tests.getDeclaredMethods()))
                 .flatMap(test -> Stream.ofNullable(test.getAnnotation(Covers.class)))

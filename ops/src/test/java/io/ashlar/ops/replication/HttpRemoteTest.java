@@ -10,6 +10,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.replication.RemoteSettings;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -31,7 +32,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Gives the client wrong answers from a server on loopback. */
 class HttpRemoteTest {
-    private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    private final HttpServer server =
+            HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
     private final Path token;
     private final HttpRemote remote;
     private volatile int status = 200;

@@ -64,7 +64,7 @@ final class ReplicationPlans {
                 || Set.copyOf(c.volumes()).size() < c.volumes().size()) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "a replication group has 1 to %d different volumes"
+                    "a replication group has 1 to %s different volumes"
                             .formatted(ReplicationRow.MAX_VOLUMES));
         }
         List<VolumeRow> volumes =
@@ -74,7 +74,7 @@ final class ReplicationPlans {
                 || tables.table(Schema.REPLICATIONS).rows().size() >= ReplicationRow.MAX_GROUPS) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "a cluster has at most %d replication groups, and a new group at most %d extents"
+                    "a cluster has at most %s replication groups, and a new group at most %s extents"
                             .formatted(ReplicationRow.MAX_GROUPS, VolumePlans.MAX_EXTENTS));
         }
         SnapshotPlans.checkServers(tables, leader.reports(), Feature.REPLICATION, "replication");

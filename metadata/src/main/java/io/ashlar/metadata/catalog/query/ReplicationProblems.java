@@ -86,7 +86,7 @@ final class ReplicationProblems {
         return new Problem(
                 Problem.REPLICATION_LAG,
                 row.name(),
-                "the replica of group '%s' %s %d s, with a period of %s: %s"
+                "the replica of group '%s' %s %s s, with a period of %s: %s"
                         .formatted(
                                 row.name(),
                                 row.status().syncedMillis() == 0

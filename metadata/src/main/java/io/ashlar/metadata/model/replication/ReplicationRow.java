@@ -1,7 +1,6 @@
 package io.ashlar.metadata.model.replication;
 
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.model.VolumeRow;
 import java.util.List;
 import java.util.UUID;
 
@@ -43,14 +42,6 @@ public record ReplicationRow(
     /** Copies the list. */
     public ReplicationRow {
         volumes = List.copyOf(volumes);
-    }
-
-    /**
-     * Returns the name in a volume's mirror labels. It marks a replica, whose content may be
-     * incomplete, for a rebuild of lost tables.
-     */
-    public static String nameOnDevices(VolumeRow volume) {
-        return volume.name() + (volume.publications().of(NODE).isPresent() ? MIRROR_SUFFIX : "");
     }
 
     /** Returns the next version. */

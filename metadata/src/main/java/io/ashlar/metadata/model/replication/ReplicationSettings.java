@@ -21,7 +21,7 @@ public record ReplicationSettings(Period every, int keep) {
                 || keep < 1
                 || keep > MAX_KEEP) {
             throw new IllegalArgumentException(
-                    "the period must be 5s to 1w, and 1 to %d points can be kept: %s, %d"
+                    "the period must be 5s to 1w, and 1 to %s points can be kept: %s, %s"
                             .formatted(MAX_KEEP, every, keep));
         }
     }

@@ -264,7 +264,7 @@ public final class Cleaner {
         if (chunk.hasRecords()) {
             Chunk.Entry entry = chunk.takeRecord();
             movedBytes += relocator.moveRecord(v.reader, entry);
-            length = entry.frame().recordBytes() - entry.blockBytes();
+            length = (long) entry.frame().recordBytes() - entry.blockBytes();
         } else {
             List<Chunk.Block> blocks = chunk.takePage();
             movedBytes += relocator.moveBlocks(chunk, blocks);
