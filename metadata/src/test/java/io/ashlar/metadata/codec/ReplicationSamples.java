@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Rows of replication in which every field is set. */
+/** Rows of replication for the golden files. */
 final class ReplicationSamples {
     static final UUID ID = new UUID(5, 7);
     static final RemoteRow REMOTE =
@@ -62,7 +62,8 @@ final class ReplicationSamples {
                                             9,
                                             true,
                                             Optional.of(new PointTransfer.Cursor(1, 2, 3, 4)))),
-                            List.of(SPACE)),
+                            List.of(SPACE),
+                            false),
                     new ReplicationStatus(
                             "cluster",
                             Optional.of(GroupRole.DEMOTED),

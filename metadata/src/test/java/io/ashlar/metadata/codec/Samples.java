@@ -769,7 +769,8 @@ public final class Samples {
                                 PeerCall.Action.HAND_OVER,
                                 9,
                                 10,
-                                11)),
+                                11,
+                                0)),
                 new Command.AdvanceReplication(
                         "shop",
                         ReplicationSamples.ID,

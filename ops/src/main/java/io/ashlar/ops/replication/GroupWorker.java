@@ -165,10 +165,10 @@ final class GroupWorker {
             boolean hasFinal = hasOffered && offer.point().orElseThrow().last();
             GroupRole role = offer.groupRole();
             if (state.role() == GroupRole.PROMOTING
-                    && (hasFinal || (received.isPresent() && role == GroupRole.REPLICA))) {
-                call(PeerCall.Action.HAND_OVER, received.orElseThrow().point());
+                    && (hasFinal || (state.hasBase() && role == GroupRole.REPLICA))) {
+                call(PeerCall.Action.HAND_OVER, base.orElseThrow().remote().point());
                 status = status.syncedAt(now).working();
-                return store(state.promoted());
+                return store(state.notBefore(offer.generation()).promoting(/* byForce= */ false));
             }
             if (!role.offers()) {
                 throw new StorageException(
@@ -300,7 +300,11 @@ final class GroupWorker {
         private Next finish(PointTransfer transfer) {
             copy = Optional.empty();
             if (state.reverts()) {
-                status = status.working();
+                status =
+                        status.working()
+                                .withPeer(
+                                        status.peerCluster(),
+                                        status.peerRole().filter(_ -> state.forced()));
                 return store(state.promoted());
             }
             return state.pending()
@@ -353,7 +357,8 @@ final class GroupWorker {
                                     action,
                                     point,
                                     status.lastBytes(),
-                                    status.lastMillis()));
+                                    status.lastMillis(),
+                                    state.generation()));
             calling = false;
             int volumes = row.volumes().size();
             if (offer.volumes().size() != volumes
@@ -389,7 +394,7 @@ final class GroupWorker {
                             calling && cause.code() == ErrorCode.UNAVAILABLE);
             try {
                 store(
-                        state.role() == GroupRole.PROMOTING && !state.forced()
+                        state.role() == GroupRole.PROMOTING && !state.reverts()
                                 ? state.as(GroupRole.REPLICA)
                                 : state);
                 // A newer point may be readable, or smaller.

@@ -34,7 +34,8 @@ public final class PeerMessages {
                     String action,
             long point,
             long lastBytes,
-            long lastMillis) {
+            long lastMillis,
+            long generation) {
         static PointRequest of(PeerCall call) {
             return new PointRequest(
                     call.group().toString(),
@@ -44,7 +45,8 @@ public final class PeerMessages {
                     call.action().name().toLowerCase(Locale.ROOT),
                     call.point(),
                     call.lastBytes(),
-                    call.lastMillis());
+                    call.lastMillis(),
+                    call.generation());
         }
 
         public PeerCall toCall() {
@@ -56,7 +58,8 @@ public final class PeerMessages {
                     ReplicationGroups.parse(PeerCall.Action.class, action),
                     point,
                     Math.max(0, lastBytes),
-                    Math.max(0, lastMillis));
+                    Math.max(0, lastMillis),
+                    generation);
         }
     }
 

@@ -291,6 +291,9 @@ final class TwoSiteSimulation {
             assertTrue(
                     forced || !isWritable(site) || !isWritable(other),
                     "there are two writers without a forced promotion");
+            assertTrue(
+                    forced || !checked.isSplit(),
+                    "a split brain is reported without a forced promotion");
             now.newest()
                     .ifPresent(point ->
                             assertEquals(

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -17,21 +18,24 @@ class TwoSiteSimulationTest {
     @Test
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void noSeedViolatesAnInvariantAndAllTransitionsAreReached() {
-        assertEquals(
-                Set.of(
-                        "first commit",
-                        "commit after RECEIVED",
-                        "commit after FINAL",
-                        "commit after DIVERGED",
-                        "commit over an abandoned transfer",
-                        "planned promotion from POINT",
-                        "forced promotion from POINT",
-                        "forced promotion from MIXED"),
+        Set<String> missing =
+                new HashSet<>(
+                        Set.of(
+                                "first commit",
+                                "commit after RECEIVED",
+                                "commit after FINAL",
+                                "commit after DIVERGED",
+                                "commit over an abandoned transfer",
+                                "planned promotion from POINT",
+                                "forced promotion from POINT",
+                                "forced promotion from MIXED"));
+        missing.removeAll(
                 TwoSiteSimulation.run(
                                 Long.getLong("ashlar.sites.from", 1),
                                 Integer.getInteger("ashlar.sites.seeds", SEEDS),
                                 FaultyPorts.Bug.NONE)
                         .keySet());
+        assertEquals(Set.of(), missing);
     }
 
     @ParameterizedTest
@@ -44,5 +48,19 @@ class TwoSiteSimulationTest {
                                         () -> TwoSiteSimulation.run(1, SEEDS, bug))
                                 .getMessage());
         assertTrue(violation.contains("differs from") || violation.contains("lost"), violation);
+    }
+
+    @Test
+    void aHandoverEndsAlthoughBothSidesLosePower() {
+        assertTrue(
+                TwoSiteSimulation.run(7312232, 1, FaultyPorts.Bug.NONE)
+                        .containsKey("planned promotion from MIXED"));
+    }
+
+    @Test
+    void aLateCallOfAFormerPrimaryIsNoSplitBrain() {
+        assertTrue(
+                TwoSiteSimulation.run(8310899, 1, FaultyPorts.Bug.NONE)
+                        .containsKey("planned promotion from POINT"));
     }
 }

@@ -74,7 +74,7 @@ final class RolePlans {
                             "remote '%s' is the primary of group '%s': run 'ashlar replication rejoin' on the side that gives way"
                                     .formatted(row.remote(), row.name()));
                 }
-                yield state.promoted();
+                yield state.abandoned().as(GroupRole.PRIMARY);
             }
         };
     }
@@ -99,7 +99,7 @@ final class RolePlans {
                     "group '%s' has no complete point, so it has no consistent content"
                             .formatted(row.name()));
         }
-        return state.forcing();
+        return state.promoting(/* byForce= */ true);
     }
 
     private static ReplicationState rejoin(TablesView tables, ReplicationRow row) {
@@ -142,6 +142,13 @@ final class RolePlans {
                     ErrorCode.WRONG_CLUSTER,
                     "group '%s' is replicated with another cluster: to replace that, delete the group and create it again"
                             .formatted(c.name()));
+        }
+        // A call that a former primary sent before its handover is no split brain.
+        if (call.role().offers()
+                && !row.state().forced()
+                && call.generation() < row.state().generation()
+                && call.action() == PeerCall.Action.STATUS) {
+            return ReplicationPlans.DONE;
         }
         status = status.withPeer(call.cluster(), Optional.of(call.role()));
         long synced = Math.max(1, leader.clockMillis() - call.lagMillis());

@@ -56,8 +56,8 @@ public final class ReplicationRule {
     }
 
     /**
-     * Drops the points that an override has lost since the row was stored. A forced promotion ends
-     * if none is left.
+     * Drops the points that an override has lost since the row was stored. A promotion to such a
+     * point is cancelled.
      */
     public static ReplicationState withoutLostPoints(
             TablesView tables, ReplicationRow row, ReplicationState state) {
@@ -76,7 +76,9 @@ public final class ReplicationRule {
                                                                 .orElseThrow()
                                                                 .mayHaveLost(cut)))
                                 .toList());
-        return next.reverts() && next.points().isEmpty() ? next.as(GroupRole.REPLICA) : next;
+        return next.reverts() && !next.newest().equals(state.newest())
+                ? next.as(GroupRole.REPLICA)
+                : next;
     }
 
     /** Returns those of a point's snapshots that exist. */

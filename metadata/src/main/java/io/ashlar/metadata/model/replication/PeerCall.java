@@ -20,7 +20,8 @@ public record PeerCall(
         Action action,
         long point,
         long lastBytes,
-        long lastMillis) {
+        long lastMillis,
+        long generation) {
 
     /** What the caller wants. Each can be repeated. */
     public enum Action {
@@ -33,6 +34,6 @@ public record PeerCall(
     /** Creates the request of a cluster that has received nothing. */
     public PeerCall(
             UUID group, String cluster, GroupRole role, long lagMillis, Action action, long point) {
-        this(group, cluster, role, lagMillis, action, point, 0, 0);
+        this(group, cluster, role, lagMillis, action, point, 0, 0, 0);
     }
 }

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  * @param count how many points this side has offered or received
  * @param pending the snapshots that are being taken, offered or compared
  * @param points the points that a replica can be promoted to or cloned from, oldest first
+ * @param reverts whether a promotion is giving the volumes their newest point back
  */
 public record ReplicationState(
         GroupRole role,
@@ -32,7 +33,8 @@ public record ReplicationState(
         List<ReplicationPoint> points,
         Optional<CommonPoint> base,
         Optional<PointTransfer> transfer,
-        List<ExtentReservation> reserved) {
+        List<ExtentReservation> reserved,
+        boolean reverts) {
 
     /** What the volumes contain. */
     public enum Content {
@@ -69,7 +71,8 @@ public record ReplicationState(
                 List.of(),
                 Optional.empty(),
                 Optional.empty(),
-                List.of());
+                List.of(),
+                false);
     }
 
     public Optional<ReplicationPoint> newest() {
@@ -83,14 +86,14 @@ public record ReplicationState(
 
     /** Whether the volumes have exactly the content of the common point. */
     public boolean isAtBase() {
-        return content == Content.POINT
-                && base.filter(common -> common.local().point() == points.getLast().id())
-                        .isPresent();
+        return content == Content.POINT && hasBase();
     }
 
-    /** Whether a forced promotion is giving the volumes their newest point back. */
-    public boolean reverts() {
-        return role == GroupRole.PROMOTING && forced;
+    /** Whether the newest point is the common one. */
+    public boolean hasBase() {
+        return base.isPresent()
+                && base.map(common -> common.local().point())
+                        .equals(newest().map(ReplicationPoint::id));
     }
 
     /** Requests snapshots, in place of the pending ones. */
@@ -111,6 +114,11 @@ public record ReplicationState(
 
     public ReplicationState withBase(Optional<CommonPoint> common) {
         return change(next -> next.base = common);
+    }
+
+    /** Takes the other cluster's generation, if that is higher. */
+    public ReplicationState notBefore(long other) {
+        return change(next -> next.generation = Math.max(generation, other));
     }
 
     /** Another runner continues. Its predecessor can no longer write. */
@@ -226,13 +234,14 @@ public record ReplicationState(
         return abandoned().as(GroupRole.REPLICA);
     }
 
-    /** Begins a forced promotion, and ends it too if the volumes are consistent. */
-    public ReplicationState forcing() {
+    /** Begins a promotion to the newest point, and ends it too if the volumes are consistent. */
+    public ReplicationState promoting(boolean byForce) {
         ReplicationState begun =
                 abandoned()
                         .change(next -> {
                             next.role = GroupRole.PROMOTING;
-                            next.forced = true;
+                            next.forced = byForce;
+                            next.reverts = true;
                         });
         return content == Content.OWN || content == Content.POINT ? begun.promoted() : begun;
     }
@@ -278,7 +287,8 @@ public record ReplicationState(
                 next.points,
                 next.base,
                 next.transfer,
-                next.reserved);
+                next.reserved,
+                next.reverts && next.role == GroupRole.PROMOTING);
     }
 
     private static final class Draft {
@@ -295,6 +305,7 @@ public record ReplicationState(
         Optional<CommonPoint> base;
         Optional<PointTransfer> transfer;
         List<ExtentReservation> reserved;
+        boolean reverts;
 
         Draft(ReplicationState state) {
             role = state.role;
@@ -310,6 +321,7 @@ public record ReplicationState(
             base = state.base;
             transfer = state.transfer;
             reserved = state.reserved;
+            reverts = state.reverts;
         }
 
         /** Diverged snapshots become the user's as soon as a newer point exists. */
