@@ -191,9 +191,13 @@ public final class Backups implements AutoCloseable {
     }
 
     private Stream<VolumeStore> stores(Optional<String> volume) {
-        return volume.map(Stream::of)
-                .orElseGet(() -> objects.directories().stream().filter(ObjectNames::isValid))
-                .map(this::store);
+        return volume.map(Stream::of).orElseGet(() -> volumes().stream()).map(this::store);
+    }
+
+    /** Lists the volumes that have a directory in the store. */
+    @Internal
+    public List<String> volumes() {
+        return objects.directories().stream().filter(ObjectNames::isValid).toList();
     }
 
     private VolumeStore storeToChange(String volume) {

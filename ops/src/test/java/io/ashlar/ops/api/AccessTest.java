@@ -100,11 +100,13 @@ class AccessTest {
             streamEvents pvPVA
             listJobs pvPVA
             getJob pvPVA
+            getRates pvPVA
+            listStoredVolumes pvPVA
             listRemotes vVA
             setRemote A {}
             removeRemote A
             listOffers R
-            exchangePoint R {'id':'00000000-0000-0000-0000-000000000001','cluster':'x','role':'replica','lagMillis':0,'action':'status','point':0,'lastBytes':0,'lastMillis':0}
+            exchangePoint R {'id':'00000000-0000-0000-0000-000000000001','cluster':'x','role':'replica','lagMillis':0,'action':'status','point':0,'lastBytes':0,'lastMillis':0,'generation':0}
             listPointChanges R {'id':'00000000-0000-0000-0000-000000000001','volume':0,'offset':0}
             readPoint R {'id':'00000000-0000-0000-0000-000000000001','volume':0,'ranges':[]}
             listReplications pvPVA
@@ -249,7 +251,7 @@ class AccessTest {
     }
 
     @Test
-    void theConsoleIsOnlyForTokensWithoutAPrefix() {
+    void theConsolesClusterStateIsOnlyForTokensWithoutAPrefix() {
         tenant.send("GET /console/state.json").expectProblem(403, "DENIED", "without a prefix");
         api.admin.send("GET /console/state.json").expect(200);
     }
@@ -321,6 +323,10 @@ class AccessTest {
         requests.addAll(
                 List.of(
                         "GET /v1/volumes?prefix=b",
+                        "GET /v1/volumes?search=secret",
+                        "GET /v1/volumes?sort=used",
+                        "GET /v1/volumes?parent=a-1",
+                        "GET /v1/events?newestFirst=true",
                         "GET /v1/snapshot-schedules/" + snapshots.get("id"),
                         "GET /v1/backup-schedules/" + backups.get("id"),
                         "GET /v1/jobs/" + job.get("id").asText(),

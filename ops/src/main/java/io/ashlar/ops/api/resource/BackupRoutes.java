@@ -30,6 +30,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -44,6 +45,8 @@ final class BackupRoutes {
     private static final Pattern NAMED_BY_JOB = Pattern.compile("[\\d-]+T[\\d-]+Z-[0-9a-f]{8}");
 
     record BackupStore(String name) {}
+
+    record StoredVolume(String name) {}
 
     record BackupHold(
             String id,
@@ -149,6 +152,15 @@ final class BackupRoutes {
                                                                 .toList(),
                                                         BackupStore::name)),
                 Route.of(
+                                "GET /v1/backup-stores/{store}/volumes",
+                                "listStoredVolumes",
+                                READ,
+                                "Lists the volumes that were backed up to a store, including deleted ones.")
+                        .with(ListFilters.PREFIX)
+                        .lists(
+                                StoredVolume.class,
+                                call -> call.paging().of(volumes(call), StoredVolume::name)),
+                Route.of(
                                 "GET " + ALL,
                                 "listBackups",
                                 READ,
@@ -200,11 +212,23 @@ final class BackupRoutes {
                 .orElseThrow(() -> call.notFound("backup"));
     }
 
+    private List<StoredVolume> volumes(Call call) {
+        String prefix = call.text(ListFilters.PREFIX).orElse("");
+        return read(store(call), Backups::volumes).stream()
+                .filter(name -> call.sees(name) && name.startsWith(prefix))
+                .map(StoredVolume::new)
+                .toList();
+    }
+
     private List<StoredBackup> list(Call call) {
         BackupStoreAccess store = store(call);
         String volume = call.volume();
+        return read(store, backups -> list(backups, volume));
+    }
+
+    private <T> T read(BackupStoreAccess store, Function<Backups, T> listing) {
         try {
-            return listedStores.use(() -> store.use(_ -> {}, backups -> list(backups, volume)));
+            return listedStores.use(() -> store.use(_ -> {}, listing));
         } catch (StorageException e) {
             throw new StorageException(
                     e.code(),

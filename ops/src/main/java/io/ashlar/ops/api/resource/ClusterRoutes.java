@@ -26,6 +26,7 @@ import io.ashlar.ops.explain.Conditions;
 import io.ashlar.ops.report.OutagesReport;
 import io.ashlar.ops.report.StatusReport;
 import io.ashlar.ops.report.TextForm;
+import io.ashlar.ops.report.TopReport;
 import io.ashlar.ops.report.Warning;
 import java.time.Instant;
 import java.util.List;
@@ -88,6 +89,18 @@ final class ClusterRoutes {
             @JsonPropertyDescription("The limit on `snapshotDataBytes` of `/v1/space`.")
                     Optional<Long> quotaSnapshotBytes) {}
 
+    record Rates(
+            @JsonPropertyDescription("The busiest first. Each server reports at most 100.")
+                    List<VolumeRate> volumes) {}
+
+    record VolumeRate(
+            String volume,
+            long reads,
+            long writes,
+            long readBytes,
+            long writtenBytes,
+            @JsonPropertyDescription("The mean latency.") double waitMillis) {}
+
     private ClusterRoutes() {}
 
     static List<Route> routes() {
@@ -104,6 +117,12 @@ final class ClusterRoutes {
                                 READ_CLUSTER,
                                 "Shows the cluster's health and problems.")
                         .answers(200, Health.class, call -> health(call.cluster())),
+                Route.of(
+                                "GET /v1/rates",
+                                "getRates",
+                                READ,
+                                "Shows the client I/O per second of the volumes that have any.")
+                        .answers(200, Rates.class, ClusterRoutes::rates),
                 Route.of(
                                 "GET /v1/token",
                                 "getToken",
@@ -126,6 +145,27 @@ final class ClusterRoutes {
                 free.largestBytes(),
                 Version.CURRENT,
                 FreeCapacity.writableBytes(servers, PolicyChange.DEFAULT));
+    }
+
+    private static Rates rates(Call call) {
+        return new Rates(
+                TopReport.of(
+                                call.cluster()
+                                        .ask(new Query.ListServers(true), Answer.Servers.class)
+                                        .reports()
+                                        .values())
+                        .volumes()
+                        .stream()
+                        .filter(row -> call.sees(row.volume()))
+                        .map(row ->
+                                new VolumeRate(
+                                        row.volume(),
+                                        row.reads(),
+                                        row.writes(),
+                                        row.readBytes(),
+                                        row.writtenBytes(),
+                                        row.waitMillis()))
+                        .toList());
     }
 
     private static Health health(MetadataClient metadata) {

@@ -5,6 +5,7 @@ import static io.ashlar.ops.api.route.Access.READ;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.ops.action.EventHistory;
 import io.ashlar.ops.api.http.Responder;
 import io.ashlar.ops.api.route.Call;
@@ -15,6 +16,7 @@ import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.report.EventsReport.Event;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -39,7 +41,7 @@ final class EventRoutes {
                                 "listEvents",
                                 READ,
                                 "Lists the cluster's recent events, oldest first.")
-                        .with(VOLUME)
+                        .with(VOLUME, ListFilters.NEWEST_FIRST)
                         .lists(Event.class, EventRoutes::list),
                 Route.of(
                                 "GET /v1/events/stream",
@@ -60,7 +62,32 @@ final class EventRoutes {
                         .toList();
     }
 
+    /** Reads backwards until the page is full, or the log ends. */
+    private static Page<Event> newestFirst(Call call) {
+        Function<Answer.News, List<Event>> selection = selection(call);
+        int limit = call.paging().limit();
+        long end = call.cluster().ask(new Query.ReadNews(-1, 1), Answer.News.class).next();
+        end = call.paging().after().isEmpty() ? end : Math.min(end, call.paging().afterNumber());
+        TreeMap<Long, Event> found = new TreeMap<>();
+        for (int count = limit + 1; end > 1 && found.size() <= limit; count = READ_AT_ONCE) {
+            long from = Math.max(1, end - count);
+            Answer.News news =
+                    call.cluster().ask(new Query.ReadNews(from, count), Answer.News.class);
+            for (Event event : selection.apply(news)) {
+                if (event.number() < end) {
+                    found.put(event.number(), event);
+                }
+            }
+            end = news.rows().isEmpty() || news.rows().getFirst().number() > from ? 0 : from;
+        }
+        List<Event> page = found.descendingMap().values().stream().limit(limit).toList();
+        return Paging.page(page, found.size() > limit ? Paging.key(page.getLast().number()) : "");
+    }
+
     private static Page<Event> list(Call call) {
+        if (call.flag(ListFilters.NEWEST_FIRST)) {
+            return newestFirst(call);
+        }
         // One event more than the page holds is enough, unless some are filtered out.
         int enough = call.paging().limit() + 1;
         Page<Event> page = list(call, enough);

@@ -33,6 +33,7 @@ final class JobRoutes {
                                 "listJobs",
                                 READ,
                                 "Lists the jobs of the last 24 hours, oldest first.")
+                        .with(ListFilters.NEWEST_FIRST)
                         .lists(Job.class, JobRoutes::list),
                 Route.of("GET /v1/jobs/{job}", "getJob", READ, "Shows a job.")
                         .answers(200, Job.class, JobRoutes::show),
@@ -61,7 +62,11 @@ final class JobRoutes {
         return call.paging()
                 .of(
                         all.operations(),
-                        row -> Paging.key(row.createdAtMillis()) + row.id(),
+                        row ->
+                                (call.flag(ListFilters.NEWEST_FIRST)
+                                                ? Paging.descendingKey(row.createdAtMillis())
+                                                : Paging.key(row.createdAtMillis()))
+                                        + row.id(),
                         row -> visible(call, row, all.nowMillis()));
     }
 

@@ -7,13 +7,15 @@ import io.ashlar.ops.api.route.Parameter;
 import java.util.Map;
 import java.util.Optional;
 
-/** The parameters that filter the lists of volumes and of snapshots. */
+/** The parameters that several lists share. */
 final class ListFilters {
     static final Parameter PREFIX =
             Parameter.text("prefix", "Selects the volumes whose names start with this.");
     static final Parameter LABEL =
             Parameter.text("label", "Lists only items with this label: `KEY` or `KEY=VALUE`.");
     static final Parameter ID = Parameter.text("id", "Lists only the item with this id.");
+
+    static final Parameter NEWEST_FIRST = Parameter.flag("newestFirst", "Reverses the order.");
 
     private ListFilters() {}
 

@@ -108,7 +108,7 @@ record Volume(
                 content.map(VolumeContent::parent).filter(name -> !name.isEmpty()));
     }
 
-    private static Map<VolumeId, VolumeContent> contents(Call call, Answer.Volumes listed) {
+    static Map<VolumeId, VolumeContent> contents(Call call, Answer.Volumes listed) {
         Query query = new Query.ShowContents(listed.volumes().stream().map(VolumeRow::id).toList());
         return Rejections.ifSupported(
                         () -> call.cluster().ask(query, Answer.Contents.class).volumes())

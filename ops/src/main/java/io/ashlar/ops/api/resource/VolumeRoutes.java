@@ -115,7 +115,14 @@ final class VolumeRoutes {
     List<Route> routes() {
         return List.of(
                 Route.of("GET /v1/volumes", "listVolumes", READ, "Lists volumes by name.")
-                        .with(ListFilters.PREFIX, HEALTH, ListFilters.LABEL, ListFilters.ID)
+                        .with(
+                                ListFilters.PREFIX,
+                                HEALTH,
+                                ListFilters.LABEL,
+                                ListFilters.ID,
+                                VolumeSearch.SEARCH,
+                                VolumeSearch.SORT,
+                                VolumeSearch.PARENT)
                         .lists(Volume.class, VolumeRoutes::list),
                 Route.of(
                                 "POST /v1/volumes",
@@ -206,6 +213,10 @@ final class VolumeRoutes {
         Optional<String> prefix = ListFilters.prefix(call);
         if (prefix.isEmpty()) {
             return Paging.page(List.of(), "");
+        }
+        if (VolumeSearch.isWanted(call)) {
+            return new VolumeSearch(call)
+                    .page(prefix.get(), call.text(HEALTH).map(VolumeRoutes::state));
         }
         VolumeSelection selection =
                 new VolumeSelection(

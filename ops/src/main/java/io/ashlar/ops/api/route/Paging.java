@@ -52,6 +52,11 @@ public record Paging(String after, int limit) {
         return "0".repeat(19 - digits.length()) + digits;
     }
 
+    /** Like {@link #key}, but the largest number comes first. */
+    public static String descendingKey(long number) {
+        return key(Long.MAX_VALUE - number);
+    }
+
     /** Returns the number after which the page starts, in a list whose keys are numbers. */
     public long afterNumber() {
         if (!after.matches("(0\\d{18})?")) {
