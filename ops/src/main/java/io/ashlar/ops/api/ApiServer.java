@@ -14,6 +14,7 @@ import io.ashlar.metadata.raft.RaftMetadataClient;
 import io.ashlar.ops.action.Answers;
 import io.ashlar.ops.action.MetadataRequests;
 import io.ashlar.ops.action.ServerMaintenance;
+import io.ashlar.ops.action.Tokens;
 import io.ashlar.ops.api.http.HttpLimits;
 import io.ashlar.ops.api.http.HttpListener;
 import io.ashlar.ops.api.resource.ApiSettings;
@@ -48,6 +49,7 @@ public final class ApiServer implements AutoCloseable {
 
     private final MetadataClient client;
     private final JobRunner jobs;
+    private final SignInLink link;
     private final HttpListener listener;
     private final Metrics metrics = new Metrics();
 
@@ -57,6 +59,7 @@ public final class ApiServer implements AutoCloseable {
             ApiSettings settings,
             Backend backend) {
         this.client = backend.client;
+        this.link = new SignInLink(new Tokens(client));
         this.jobs = new JobRunner(client, settings);
         TokenCache tokens =
                 new TokenCache(
@@ -70,7 +73,8 @@ public final class ApiServer implements AutoCloseable {
                 new Dispatcher(
                         Routes.byTag(settings, jobs, backend.probePeers),
                         new ConsoleMount(
-                                new ConsoleSite(new ClusterWatch(client, backend.knownPeers))),
+                                new ConsoleSite(new ClusterWatch(client, backend.knownPeers)),
+                                link),
                         tokens,
                         admission,
                         token -> new TokenClient(client, backend.tls, token),
@@ -116,6 +120,11 @@ public final class ApiServer implements AutoCloseable {
     /** The base URL, without a final slash. */
     public String url() {
         return listener.url();
+    }
+
+    /** Returns a link that signs in to the console once, as an administrator. */
+    public String signInLink() {
+        return url() + "/console/#sign-in/" + link.issue();
     }
 
     /** Exports the metrics through JMX. */

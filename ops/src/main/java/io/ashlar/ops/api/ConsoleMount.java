@@ -1,5 +1,7 @@
 package io.ashlar.ops.api;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.TokenRow;
@@ -19,7 +21,10 @@ final class ConsoleMount {
 
     private final ConsoleSite site;
 
-    ConsoleMount(ConsoleSite site) {
+    private final SignInLink link;
+
+    ConsoleMount(ConsoleSite site, SignInLink link) {
+        this.link = link;
         this.site = site;
     }
 
@@ -35,8 +40,17 @@ final class ConsoleMount {
                     new Response(302, Map.of("Location", "console/"), ByteBuffer.allocate(0)));
         }
         return covers(request)
-                ? site.file(inside(request)).map(content -> response(request, content))
+                ? site.managingFile(inside(request)).map(content -> response(request, content))
                 : Optional.empty();
+    }
+
+    /** Answers a request that redeems a sign-in link. */
+    Optional<Response> signIn(Request request) {
+        return request.header("Ashlar-Sign-In")
+                .filter(_ -> request.isServedBy("POST") && request.path().equals(ROOT + "/sign-in"))
+                .map(code ->
+                        Response.of(200, "text/plain", link.redeem(code).getBytes(UTF_8))
+                                .with(Map.of("Cache-Control", "no-store")));
     }
 
     Response data(Request request, TokenRow token) {

@@ -97,7 +97,7 @@ final class Dispatcher {
 
     private Optional<Response> withoutToken(Request request) {
         if (!request.isServedBy("GET")) {
-            return Optional.empty();
+            return console.signIn(request);
         }
         return Optional.ofNullable(publicJson.get(request.path()))
                 .map(json -> Response.of(200, Bodies.MEDIA_TYPE, json))

@@ -132,6 +132,7 @@ final class DevCommand implements Runnable {
             out.printf(
                     "The API and the console are at %s/; 'ashlar token create' makes a token.%n",
                     api.url());
+            out.println("This link signs in once: " + api.signInLink());
             return Optional.of(api);
         } catch (IOException | StorageException | IllegalArgumentException e) {
             out.println("The API is not started: " + Reason.of(e));

@@ -6,11 +6,11 @@ import io.ashlar.common.api.Internal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLDecoder;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The files and data of the console, independent of the HTTP server. Paths start with a slash and
@@ -19,21 +19,10 @@ import java.util.Optional;
 @Internal
 public final class ConsoleSite {
 
-    private static final List<String> SCRIPTS =
-            List.of(
-                    "backups",
-                    "capacity",
-                    "chart",
-                    "console",
-                    "detail",
-                    "dom",
-                    "problems",
-                    "rates",
-                    "servers",
-                    "session",
-                    "snapshots",
-                    "volumes",
-                    "words");
+    /** No path can leave the site's resources, or name a class. */
+    private static final Pattern FILE = Pattern.compile("/((?:[a-z]+/)*[a-z]+\\.(js|css|svg))");
+
+    private static final String HTML = "text/html; charset=utf-8";
 
     /**
      * The headers of every response. They allow only the page's own scripts to run, even if a
@@ -54,25 +43,23 @@ public final class ConsoleSite {
                     "Cache-Control",
                     "private, no-cache");
 
-    private final Map<String, Content> page = new HashMap<>();
+    private final Map<String, Content> page = new ConcurrentHashMap<>();
     private final ClusterWatch watch;
 
-    /** Loads the static files. */
     public ConsoleSite(ClusterWatch watch) {
-        page.put("/", new Content("text/html; charset=utf-8", resource("index.html")));
-        load("console.css", "text/css; charset=utf-8");
-        load("icon.svg", "image/svg+xml");
-        SCRIPTS.forEach(name -> load(name + ".js", "text/javascript; charset=utf-8"));
         this.watch = watch;
     }
 
-    private void load(String name, String type) {
-        page.put("/" + name, new Content(type, resource(name)));
+    private Optional<Content> load(String name, String type) {
+        return Optional.ofNullable(
+                page.computeIfAbsent(
+                        name,
+                        _ -> resource(name).map(bytes -> new Content(type, bytes)).orElse(null)));
     }
 
-    private static byte[] resource(String name) {
+    private static Optional<byte[]> resource(String name) {
         try (InputStream file = ConsoleSite.class.getResourceAsStream(name)) {
-            return Objects.requireNonNull(file, name).readAllBytes();
+            return file == null ? Optional.empty() : Optional.of(file.readAllBytes());
         } catch (IOException e) {
             throw new IllegalStateException(name, e);
         }
@@ -80,7 +67,22 @@ public final class ConsoleSite {
 
     /** Returns a static file, such as "/" or "/console.js". Files contain no cluster data. */
     public Optional<Content> file(String path) {
-        return Optional.ofNullable(page.get(path));
+        Matcher file = FILE.matcher(path);
+        if (!file.matches()) {
+            return path.equals("/") ? load("index.html", HTML) : Optional.empty();
+        }
+        return load(
+                file.group(1),
+                switch (file.group(2)) {
+                    case "js" -> "text/javascript; charset=utf-8";
+                    case "css" -> "text/css; charset=utf-8";
+                    default -> "image/svg+xml";
+                });
+    }
+
+    /** Like {@link #file}, but "/" is the console that manages the cluster through the API. */
+    public Optional<Content> managingFile(String path) {
+        return path.equals("/") ? load("manage/index.html", HTML) : file(path);
     }
 
     /**

@@ -2,10 +2,10 @@ import { showBackups } from './backups.js';
 import { showCapacity } from './capacity.js';
 import { refreshDetail } from './detail.js';
 import { element, show, whenChanged } from './dom.js';
-import { showProblems } from './problems.js';
+import { showProblems, summarize } from './problems.js';
 import { rateCharts, record, total } from './rates.js';
-import { isFull, showServers } from './servers.js';
-import { fetchJson, signedOut } from './session.js';
+import { showServers } from './servers.js';
+import { fetchJson } from './http.js';
 import { showSnapshots } from './snapshots.js';
 import { refreshVolumes, showRates } from './volumes.js';
 import { bytes, count, moment } from './words.js';
@@ -17,20 +17,6 @@ const stale = document.getElementById('stale');
 const summary = document.getElementById('summary');
 const charts = rateCharts();
 document.getElementById('rates').append(charts.node);
-
-/** Returns the headline, and whether it reports a fault. */
-function summarize({ unavailable: waiting, degraded }, { volumesUnwritable }, servers, troubles) {
-  const gone = servers.filter((server) => server.state !== 'alive').length;
-  const parts = [];
-  if (waiting) parts.push(`${count(waiting, 'volume')} unavailable`);
-  if (degraded) parts.push(waiting ? `${degraded.toLocaleString('en')} degraded` : `${count(degraded, 'volume')} degraded`);
-  if (volumesUnwritable) parts.push(`${count(volumesUnwritable, 'volume')} not writable`);
-  if (gone) parts.push(`${count(gone, 'server')} down`);
-  const full = servers.flatMap((server) => server.devices).filter(isFull).length;
-  if (full) parts.push(`${count(full, 'device')} full`);
-  const text = parts.join(', ') || (troubles ? 'All volumes have full redundancy' : 'The cluster is healthy');
-  return { text, fault: parts.length > 0 };
-}
 
 const drawSummary = whenChanged(({ text, fault }) => {
   summary.textContent = text;
@@ -103,7 +89,7 @@ async function refreshState() {
 /** Repeats `refresh` while the page is visible. Each part has its own loop, so none delays another. */
 async function poll(refresh, millis) {
   let atMillis = 0;
-  while (!signedOut()) {
+  for (;;) {
     if (!document.hidden) {
       try {
         const reported = await refresh();

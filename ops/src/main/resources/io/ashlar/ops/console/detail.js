@@ -1,7 +1,8 @@
 /** The details of the volume that is open, in a row below it. */
+import { labels } from './cells.js';
 import { element, show, table } from './dom.js';
 import { rateCharts } from './rates.js';
-import { fetchJson } from './session.js';
+import { fetchJson } from './http.js';
 import { snapshotTable } from './snapshots.js';
 import { bytes, count, duration, sentence } from './words.js';
 
@@ -56,12 +57,6 @@ function draw({ volume, explanation, space }) {
     ...volume.nvme.slice(0, MOST).map(({ name, host, addresses }) => element('p', {},
       `${name} is published to the NVMe host `, element('code', {}, host), ` at ${addresses.join(', ')}.`)));
   show(below, element('div.tables', {}, element('div', {}, mirrors(volume)), element('div', {}, ...snapshots(volume))));
-}
-
-/** Draws a volume's first labels, and the number of the others. `bdi` confines right-to-left text. */
-export function labels(volume, most) {
-  const all = Object.entries(volume.labels ?? {}).map(([key, value]) => element('bdi', {}, value ? `${key}=${value}` : key));
-  return all.length > most ? [...all.slice(0, most), `+${all.length - most}`] : all;
 }
 
 function mirrors(volume) {

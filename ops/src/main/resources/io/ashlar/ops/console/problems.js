@@ -1,4 +1,5 @@
 import { element, show } from './dom.js';
+import { isFull } from './servers.js';
 import { URGENCY, count, moment, past } from './words.js';
 
 const LABELS = [['since', 'Since'], ['why', 'Why'], ['doing', 'Now'], ['todo', 'To do']];
@@ -6,10 +7,15 @@ const LABELS = [['since', 'Since'], ['why', 'Why'], ['doing', 'Now'], ['todo', '
 /** Draws the findings of 'ashlar explain'. */
 export function showProblems(explain) {
   const more = explain.more ? [element('p.quiet', {}, `${count(explain.more, 'more volume')} in the list below`)] : [];
-  show(document.getElementById('troubles'), ...dated(explain).explanations.map(trouble), ...more);
+  show(document.getElementById('troubles'), ...problems(explain), ...more);
 }
 
-function trouble(explanation) {
+/** Creates an article for each explanation. `extra` returns further nodes for a finding. */
+export function problems(explain, extra = () => []) {
+  return dated(explain).explanations.map((explanation) => trouble(explanation, extra));
+}
+
+function trouble(explanation, extra) {
   return element('article', {},
     ...explanation.findings.map((finding) => element('div.finding', {},
       element(`p.urgency.${finding.urgency.toLowerCase().replace('_', '-')}`, {}, URGENCY[finding.urgency]),
@@ -17,6 +23,7 @@ function trouble(explanation) {
         element('h3', {}, finding.what),
         element('dl', {}, ...LABELS.filter(([key]) => finding[key]).flatMap(([key, label]) =>
           [element('dt', {}, label), element('dd', {}, finding[key])])),
+        ...extra(finding),
       ))),
     ...(explanation.outlook ? [element('p.outlook', {}, explanation.outlook)] : []),
   );
@@ -31,4 +38,18 @@ function dated(explain) {
     ...explain,
     explanations: explain.explanations.map((one) => ({ ...one, findings: one.findings.map(date) })),
   };
+}
+
+/** Returns the headline, and whether it reports a fault. */
+export function summarize({ unavailable: waiting, degraded }, { volumesUnwritable }, servers, troubles) {
+  const gone = servers.filter((server) => server.state !== 'alive').length;
+  const parts = [];
+  if (waiting) parts.push(`${count(waiting, 'volume')} unavailable`);
+  if (degraded) parts.push(waiting ? `${degraded.toLocaleString('en')} degraded` : `${count(degraded, 'volume')} degraded`);
+  if (volumesUnwritable) parts.push(`${count(volumesUnwritable, 'volume')} not writable`);
+  if (gone) parts.push(`${count(gone, 'server')} down`);
+  const full = servers.flatMap((server) => server.devices).filter(isFull).length;
+  if (full) parts.push(`${count(full, 'device')} full`);
+  const text = parts.join(', ') || (troubles ? 'All volumes have full redundancy' : 'The cluster is healthy');
+  return { text, fault: parts.length > 0 };
 }

@@ -32,7 +32,7 @@ function row(server, device, index) {
   return element('tr', {}, ...cells);
 }
 
-function state(server, span) {
+export function state(server, span) {
   const gone = server.state !== 'alive';
   if (server.maintenance && !server.maintenance.expired) {
     return element('td.notice', { ...span, title: `until ${server.maintenance.until}` }, gone ? 'down, maintenance' : 'maintenance');

@@ -1,8 +1,9 @@
 /** The volume list. The server filters and sorts it, and sends one page at a time. */
-import { detailRow, labels, openVolume, opened } from './detail.js';
+import { copies, healthOf, labels } from './cells.js';
+import { detailRow, openVolume, opened } from './detail.js';
 import { element, show, whenChanged } from './dom.js';
-import { fetchJson, signedOut } from './session.js';
-import { HEALTH, bytes, count, latency, moment, past } from './words.js';
+import { fetchJson } from './http.js';
+import { bytes, count, latency, moment, past } from './words.js';
 
 const TYPING_MILLIS = 250;
 /** A list that is older shows its time. Large clusters are read less often than once a second. */
@@ -98,16 +99,6 @@ function draw() {
   show(document.getElementById('range'), volumes.length ? `${number(skipped + 1)} to ${number(skipped + volumes.length)}` : '');
 }
 
-/** Returns the state of the mirrors, unless clients are worse off than it suggests. */
-function healthOf({ health, condition: { readable, writable, causes } }) {
-  if (health !== 'unavailable' && causes.length) {
-    if (readable === 'no') return { word: causes.includes('rewrite') ? 'rewriting' : 'read errors', urgency: 'stopped' };
-    if (writable === 'no') return { word: 'not writable', urgency: 'stopped' };
-    if (readable === 'unknown') return HEALTH.unknown;
-  }
-  return HEALTH[health] ?? HEALTH.unknown;
-}
-
 function row(volume, isOpen) {
   const health = healthOf(volume);
   const name = element('button.name', { id: `volume-${volume.id}`, type: 'button', 'aria-expanded': String(isOpen) }, volume.name);
@@ -126,13 +117,6 @@ function row(volume, isOpen) {
     element('td.wide.short', {}, volume.backup ?? element('span.quiet', {}, 'none')),
     element('td.wide.short', {}, volume.coordinator ?? element('span.quiet', {}, 'idle')),
   );
-}
-
-/** Draws a block for each configured mirror, filled if the mirror is in sync and reachable. */
-function copies({ mirrors, mirrorsReachable, condition }) {
-  const usable = condition.usableMirrors ?? mirrorsReachable ?? 0;
-  const blocks = Array.from({ length: mirrors }, (_, i) => element(i < usable ? 'i' : 'i.missing'));
-  return element('span.copies', {}, element('span', { 'aria-hidden': 'true' }, ...blocks), `${usable} of ${mirrors}`);
 }
 
 filter.addEventListener('input', () => {
@@ -158,7 +142,7 @@ rows.addEventListener('click', (event) => {
 });
 
 document.addEventListener('keydown', (event) => {
-  if (event.key === '/' && !signedOut() && document.activeElement !== filter && !event.ctrlKey && !event.metaKey) {
+  if (event.key === '/' && document.activeElement !== filter && !event.ctrlKey && !event.metaKey) {
     event.preventDefault();
     filter.focus();
   }

@@ -55,4 +55,8 @@ final class TestApi implements AutoCloseable {
     public void close() {
         server.close();
     }
+
+    String signInLink() {
+        return server.signInLink();
+    }
 }

@@ -1,0 +1,82 @@
+import { path } from '../api.js';
+import { keepField, nameField, periodField, refuseReplacing, subject } from './fields.js';
+
+/** Commands name a store by its location, which the API does not reveal. */
+const STORE = ['--store', 'LOCATION'];
+
+const storeField = (stores) => ({ name: 'store', label: 'Store', options: stores.map(({ name }) => name) });
+const target = ({ store, volume, name }) => path`backup-stores/${store}/volumes/${volume}/backups/${name}`;
+const fullName = ({ volume, name }) => `${volume}@${name}`;
+
+export const create = (names, stores) => stores.length > 0 && {
+  label: 'Back up',
+  title: `Back up ${subject(names)}`,
+  note: names.length > 1 && 'Each is backed up at its own instant.',
+  fields: [storeField(stores)],
+  steps: ({ store }) => names.map((name) =>
+    ({ target: path`backup-stores/${store}/volumes/${name}/backups`, body: {}, command: ['backup', 'create', name, STORE] })),
+};
+
+export const schedule = (names, stores) => stores.length > 0 && {
+  label: 'Schedule backups',
+  title: `Schedule backups of ${subject(names)}`,
+  note: 'With a number to keep, all older backups of these volumes in the store are deleted.',
+  check: ({ store }) => refuseReplacing('backup-schedules', names, (row) => row.store === store),
+  fields: [storeField(stores), periodField('Every', '1d'), { ...keepField(), optional: true }],
+  steps: ({ store, period, keep }) => [{
+    target: 'backup-schedules',
+    body: { volumes: names, store, period, ...(keep && { keep: { last: Number(keep) } }) },
+    command: ['backup', 'schedule', names, STORE, '--every', period, keep && ['--keep', keep]],
+  }],
+};
+
+export const run = ({ id, volumes }) => ({
+  label: 'Run now',
+  title: `Run the backup schedule of ${subject(volumes)}`,
+  steps: () => [{ target: `backup-schedules/${id}/run`, command: ['backup', 'run', volumes, STORE] }],
+});
+
+export const unschedule = ({ id, volumes, store }) => ({
+  label: 'Unschedule',
+  title: `Unschedule the backups of ${subject(volumes)}`,
+  role: store ? 'volumes' : 'admin',
+  note: 'Existing backups stay, but no more are made.',
+  steps: () => [{ method: 'DELETE', target: `backup-schedules/${id}`, command: ['backup', 'unschedule', volumes, STORE] }],
+});
+
+export const restore = (backup) => ({
+  label: 'Restore',
+  title: `Restore ${fullName(backup)}`,
+  fields: [nameField('New volume', `${backup.volume}-restored`), { name: 'mirrors', label: 'Mirrors', type: 'number', min: 1, max: 8, value: 3 }],
+  steps: ({ name, mirrors }) => [{
+    target: `${target(backup)}/restore`,
+    body: { to: name, policy: { mirrors: Number(mirrors) } },
+    command: ['backup', 'restore', fullName(backup), '--to', name, '--mirrors', mirrors, STORE],
+  }],
+});
+
+export const overwrite = (backup) => ({
+  label: 'Restore in place',
+  title: `Overwrite ${backup.volume} with ${backup.name}`,
+  note: `${backup.volume} loses all changes since this backup. Its present content is kept in a new snapshot.`,
+  confirm: backup.volume,
+  steps: () => [{
+    target: `${target(backup)}/restore`,
+    body: { to: backup.volume, overwrite: true },
+    command: ['backup', 'restore', fullName(backup), '--to', backup.volume, '--overwrite', STORE],
+  }],
+});
+
+export const verify = (backup) => ({
+  label: 'Verify',
+  title: `Verify ${fullName(backup)}`,
+  steps: () => [{ target: `${target(backup)}/verify`, command: ['backup', 'verify', fullName(backup), STORE] }],
+});
+
+export const remove = (backup) => ({
+  label: 'Delete',
+  title: `Delete the backup ${fullName(backup)}`,
+  note: 'This backup can then no longer be restored. The others stay complete.',
+  confirm: backup.name,
+  steps: () => [{ method: 'DELETE', target: target(backup), command: ['backup', 'delete', fullName(backup), STORE] }],
+});

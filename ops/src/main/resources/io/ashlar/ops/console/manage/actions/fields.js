@@ -1,0 +1,29 @@
+/** The fields and wording that several actions share. */
+
+import { count } from '../../words.js';
+import { all } from '../api.js';
+
+const UNITS = 'KMGT';
+
+export const nameField = (label, value) => ({ name: 'name', label, value, spellcheck: 'false' });
+export const periodField = (label, value) => ({ name: 'period', label: `${label}, such as 30m, 6h or 1d`, value });
+export const keepField = (value) => ({ name: 'keep', label: 'Number to keep', type: 'number', min: 1, value });
+export const sizeField = (label, value) =>
+  ({ name: 'size', label: `${label}, in MiB, GiB or TiB`, value, pattern: '\\s*\\d+(\\.\\d+)?\\s*[KMGTkmgt]([iI][bB])?\\s*' });
+
+/** Returns the bytes of a size field, rounded up to sectors, and the same size for a command. */
+export function parseSize(text) {
+  const [, number, unit] = /^([\d.]+)\s*([KMGT])/.exec(text.toUpperCase()) ?? [];
+  if (!unit) return { word: 'SIZE' };
+  const bytes = 512 * Math.ceil(2 * number * 1024 ** UNITS.indexOf(unit));
+  return { bytes, word: number.includes('.') ? bytes : `${number}${unit}iB` };
+}
+
+/** Names one volume, or counts several. */
+export const subject = (names) => (names.length === 1 ? names[0] : count(names.length, 'volume'));
+
+/** A form has fewer settings than a schedule, so replacing one could silently shorten its retention. */
+export async function refuseReplacing(list, names, isSame) {
+  const taken = (await all(list)).filter(isSame).flatMap((row) => row.volumes).find((name) => names.includes(name));
+  if (taken) throw new Error(`volume ${taken} has such a schedule already: unschedule it first`);
+}

@@ -1,0 +1,61 @@
+import { path } from '../api.js';
+import { keepField, nameField, periodField, refuseReplacing, subject } from './fields.js';
+
+const SECONDS = { s: 1, m: 60, h: 3600, d: 86_400, w: 604_800 };
+
+const seconds = (period) => parseFloat(period) * SECONDS[/[a-z]/.exec(period.toLowerCase())];
+
+export const take = (names) => ({
+  label: 'Take snapshot',
+  title: `Take a snapshot of ${subject(names)}`,
+  note: names.length > 1 && 'All are taken at the same instant.',
+  fields: [nameField('Name', new Date().toISOString().replace(/\.\d+/, '').replaceAll(':', '-'))],
+  steps: ({ name }) => [{
+    target: 'snapshot-groups', body: { volumes: names, name }, command: ['snapshot', 'create', names.map((volume) => `${volume}@${name}`)],
+  }],
+});
+
+export const clone = ({ volume, name: snapshot }) => ({
+  label: 'Clone',
+  title: `Clone ${volume}@${snapshot}`,
+  fields: [nameField('New volume', `${volume}-clone`)],
+  steps: ({ name }) => [{
+    target: path`volumes/${volume}/snapshots/${snapshot}/clone`, body: { name }, command: ['snapshot', 'clone', `${volume}@${snapshot}`, name],
+  }],
+});
+
+export const revert = ({ volume, name }) => ({
+  label: 'Revert',
+  title: `Revert ${volume} to ${name}`,
+  note: `${volume} loses all changes since this snapshot. Its present content is kept in a new snapshot.`,
+  confirm: volume,
+  steps: () => [{ target: path`volumes/${volume}/snapshots/${name}/revert`, command: ['snapshot', 'revert', `${volume}@${name}`] }],
+});
+
+export const remove = ({ volume, name }) => ({
+  label: 'Delete',
+  title: `Delete ${volume}@${name}`,
+  note: 'The content of this snapshot will be lost. The volume and its clones stay as they are.',
+  confirm: name,
+  steps: () => [{ method: 'DELETE', target: path`volumes/${volume}/snapshots/${name}`, command: ['snapshot', 'delete', `${volume}@${name}`] }],
+});
+
+export const schedule = (names) => ({
+  label: 'Schedule',
+  title: `Schedule snapshots of ${subject(names)}`,
+  note: 'The schedule deletes its own snapshots beyond the number to keep.',
+  check: ({ period }) => refuseReplacing('snapshot-schedules', names, (row) => seconds(row.period) === seconds(period)),
+  fields: [periodField('Every', '1h'), keepField(24)],
+  steps: ({ period, keep }) => [{
+    target: 'snapshot-schedules',
+    body: { volumes: names, period, keep: Number(keep) },
+    command: ['snapshot', 'schedule', names, '--every', period, '--keep', keep],
+  }],
+});
+
+export const unschedule = ({ id, volumes, period }) => ({
+  label: 'Unschedule',
+  title: `Unschedule the snapshots of ${subject(volumes)}`,
+  note: 'Existing snapshots stay.',
+  steps: () => [{ method: 'DELETE', target: `snapshot-schedules/${id}`, command: ['snapshot', 'unschedule', volumes, '--every', period] }],
+});

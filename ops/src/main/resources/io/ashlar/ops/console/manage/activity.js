@@ -1,0 +1,55 @@
+/** Shows the results of this tab's actions, and the progress of their jobs. */
+
+import { element } from '../dom.js';
+import { sentence } from '../words.js';
+import { get, invalidate, may, send } from './api.js';
+import { patch } from './patch.js';
+
+const POLL_MILLIS = 1000;
+const SHOWN_MILLIS = 6000;
+
+/** The content of each line, by job id or text. */
+const lines = new Map();
+
+function set(id, content) {
+  if (content) lines.set(id, content);
+  else lines.delete(id);
+  patch(document.getElementById('activity'), [...lines.values()].map((line) => element('div', {}, line())));
+}
+
+function end(id, content, stays) {
+  set(id, () => [content(), element('button', { type: 'button', onclick: () => set(id) }, 'Dismiss')]);
+  if (!stays) setTimeout(() => set(id), SHOWN_MILLIS);
+}
+
+/** Shows a result. A failure stays until it is dismissed. */
+export function announce(text, isFailure) {
+  end(text, () => element(isFailure ? 'p.stopped' : 'p', {}, text), isFailure);
+}
+
+export function jobName({ kind }) {
+  return sentence(kind.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`));
+}
+
+export function jobState({ state, phase, progress, cancelled, error, result }) {
+  if (state === 'running') return [phase ?? state, element('progress', { value: progress || undefined, 'aria-label': 'Progress' })];
+  const details = [error?.detail, result?.keptSnapshot && `the previous content is in ${result.keptSnapshot}`, ...result?.warnings ?? []];
+  return element(state === 'succeeded' ? 'span' : 'span.stopped', {}, [cancelled ? 'cancelled' : state, ...details].filter(Boolean).join('; '));
+}
+
+export function cancelButton({ id, state, volume }) {
+  const onclick = () => send('POST', `jobs/${id}/cancel`).then(invalidate, (failure) => announce(sentence(failure.message), true));
+  return state === 'running' && may(volume ? 'volumes' : 'admin') && element('button', { type: 'button', 'data-key': id, onclick }, 'Cancel');
+}
+
+/** Shows a job until it has ended. */
+export function follow(job) {
+  const text = () => element('p', {}, jobName(job), job.volume && ` (${job.volume})`, ': ', jobState(job));
+  if (job.state === 'running') {
+    set(job.id, () => [text(), cancelButton(job)]);
+    setTimeout(() => get(`jobs/${job.id}`).catch(() => ({ ...job, phase: 'no answer' })).then(follow), POLL_MILLIS);
+  } else {
+    end(job.id, text, job.state !== 'succeeded' || job.result?.warnings?.length);
+    invalidate();
+  }
+}

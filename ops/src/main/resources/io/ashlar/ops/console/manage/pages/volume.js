@@ -1,0 +1,127 @@
+import { element } from '../../dom.js';
+import { problems } from '../../problems.js';
+import { bytes } from '../../words.js';
+import * as backup from '../actions/backups.js';
+import { remedies } from '../actions/remedies.js';
+import * as snapshot from '../actions/snapshots.js';
+import * as action from '../actions/volumes.js';
+import { all, costly, get, token } from '../api.js';
+import { commandLine } from '../dialog.js';
+import { buttons, facts, failed, link, list, quiet, section, size, time, volumeLink } from '../widgets.js';
+import { backupsOf } from './backups.js';
+import { labelsOf, mirrorsOf, stateOf } from './volumes.js';
+
+const MAX_CLONES = 200;
+
+export async function volume({ name }, later) {
+  const at = `volumes/${name}`;
+  const [found, space, placement, publications, snapshots, stores] = await Promise.all([
+    get(at), get(`${at}/space`), get(`${at}/placement`), all(`${at}/publications`), all(`${at}/snapshots`), all('backup-stores')]);
+  const group = found.labels['ashlar.io/replication'];
+  const role = group && await get(`replications/${group}`).then((row) => row.role, () => undefined);
+  const isReplica = Boolean(role) && role !== 'primary';
+  const isTroubled = found.health !== 'healthy' || found.condition.causes.length > 0;
+  const diagnosis = isTroubled && !token.prefix && later('diagnosis', get(`${at}/diagnosis`));
+  const clones = space.snapshots.length ? later('clones', costly('volumes', { parent: name, limit: MAX_CLONES })) : undefined;
+  const schedules = later('snapshot schedules', all('snapshot-schedules', {}, costly));
+  const backups = backupsOf(found, stores, later, 5);
+  const ifPrimary = (...actions) => !isReplica && buttons(...actions);
+  return () => ({
+    title: name,
+    actions: buttons(!isReplica && action.grow(found), action.rename(found), action.label([name]),
+      found.dependent && action.flatten(name), !group && action.remove([found], () => 'volumes')),
+    above: [
+      element('div.labels.full', {}, labelsOf(found, Infinity)),
+      summary(found, space.volume, group && link(`#replication?prefix=${group}`, `${role ?? 'member'} of ${group}`)),
+      diagnosis ? diagnosis(findings) : found.rewrite && [failed(found.rewrite), buttons(action.endRewrite('finish', name), action.endRewrite('undo', name))],
+    ],
+    rates: name,
+    below: [
+      section('Clients', ifPrimary(action.publish(name)),
+        isReplica ? quiet('Only the primary admits clients. Clone a point instead.') : clients(found, publications, placement)),
+      section('Mirrors', false, mirrors(placement.mirrors)),
+      section('Snapshots and clones', ifPrimary(snapshot.take([name]), snapshot.schedule([name])),
+        element('div', {}, schedules((rows) => rows.filter((row) => row.volumes.includes(name)).map(scheduleLine))),
+        clones ? clones((page) => tree(found, snapshots, space.snapshots, page, isReplica)) : quiet('No snapshots')),
+      section('Backups', ifPrimary(backup.create([name], stores), backup.schedule([name], stores)), backups()),
+    ],
+  });
+}
+
+function summary(found, space, replication) {
+  const [parent, parentSnapshot] = found.parent?.split('@') ?? [];
+  return facts({
+    State: stateOf(found),
+    Mirrors: mirrorsOf(found),
+    Size: bytes(found.size),
+    Data: size(space.dataBytes),
+    'On all mirrors': size(space.usedBytes),
+    'By snapshots': size(space.snapshotBytes),
+    'Saved by compression': (found.compression !== 'off' || space.savedBytes) && size(space.savedBytes),
+    Encrypted: found.encrypted && 'yes',
+    'Clone of': parent && [parent.includes('~') ? parent : volumeLink(parent), `@${parentSnapshot}`],
+    Replication: replication,
+  });
+}
+
+function findings({ findings: found, outlook }) {
+  const converted = found.map(({ urgency, description, cause, recovery, advice, since }) => (
+    { urgency: urgency.toUpperCase().replace('-', '_'), what: description, why: cause, doing: recovery, todo: advice, sinceMillis: Date.parse(since) }));
+  return problems({ explanations: [{ findings: converted, outlook }] }, remedies);
+}
+
+function clients({ name, coordinator }, publications, { uris }) {
+  const use = coordinator ? `In use, and coordinated by ${coordinator}.` : 'Idle.';
+  if (!publications.length) return [quiet(use, ' It is not published, so any NBD client can attach it.'), nbd({ export: name, uris })];
+  return [quiet(use), publications.map(({ node, readOnly, nvme: target, nbd: exported }) => [
+    element('p.heading', {}, element('bdi', {}, node, readOnly && ' (read-only)'), buttons(action.unpublish(name, node, publications.length === 1))),
+    target && nvme(target),
+    exported && nbd(exported),
+  ])];
+}
+
+function nbd({ export: name, uris }) {
+  // The command finds the servers only by a volume's own name.
+  const servers = name.includes(':') && uris.map((uri) => ['--server', uri.split('/')[2]]);
+  return [element('pre', {}, commandLine('ashlar', 'attach', name, '--device', '/dev/nbd0', servers)), quiet('For qemu: ', element('code', {}, uris.join(' or ')))];
+}
+
+function nvme({ addresses, device, hostPaths }) {
+  const [, host, port] = /^\[?(.*?)]?:(\d+)$/.exec(addresses[0]) ?? [];
+  return [
+    host && element('pre', {}, commandLine('nvme', 'connect-all', '-t', 'tcp', '-a', host, '-s', port, '--ctrl-loss-tmo', '-1')),
+    quiet('Device: ', element('code', {}, device)),
+    list(hostPaths?.paths ?? [], [['Path to', (path) => path.server], ['Address', (path) => path.address, '.long'], ['State', (path) => path.state]],
+      'Its paths are not known.'),
+  ];
+}
+
+function mirrors(rows) {
+  const state = (held) => {
+    const behind = held.filter(({ inSync }) => !inSync).length;
+    if (held[0].serverState !== 'alive') return element('span.degraded', {}, 'unreachable');
+    return behind ? element('span.notice', {}, `${behind} not in sync`) : element('span.healthy', {}, 'in sync');
+  };
+  return list([...Map.groupBy(rows, ({ server }) => server)].sort(),
+    [['Server', ([server]) => server], ['State', ([, held]) => state(held)], ['Extents', ([, held]) => held.length, '.number']]);
+}
+
+function scheduleLine(row) {
+  return [element('div.buttons', {}, quiet(`Every ${row.period}, keeping ${row.keep}. Next: ${time(row.next)}`), buttons(snapshot.unschedule(row))), failed(row.failure)];
+}
+
+function tree({ name }, snapshots, sizes, clones, isReplica) {
+  const children = Map.groupBy(clones.items, ({ parent }) => snapshots.find((row) => parent === `${name}@${row.name}`));
+  const clonesOf = (row) => children.has(row) && element('ul', {}, children.get(row).map((clone) =>
+    element('li', {}, volumeLink(clone.name), element('span.quiet', {}, ` · clone, ${size(clone.usedBytes)} of its own`))));
+  const branch = (row) => element('li', {}, element('div.heading', {},
+    element('span', {}, `@${row.name}`, element('span.quiet', {}, row.state === 'taken'
+      ? ` · ${time(row.at)}, deleting frees ${size(sizes.find(({ id }) => id === row.id)?.freesBytes)}` : ' · pending')),
+    row.state === 'taken' && buttons(snapshot.clone(row), !isReplica && snapshot.revert(row), snapshot.remove(row))), clonesOf(row));
+  return [
+    element('ul', {}, element('li', {}, name, element('ul', {},
+      snapshots.toSorted((a, b) => b.id - a.id).map(branch),
+      children.has(undefined) && element('li', {}, 'Deleted snapshots', clonesOf(undefined))))),
+    clones.next && quiet(`Only the first ${MAX_CLONES} clones are shown.`),
+  ];
+}

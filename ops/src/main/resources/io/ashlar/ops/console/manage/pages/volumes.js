@@ -1,0 +1,64 @@
+import { copies, healthOf, labels } from '../../cells.js';
+import { element } from '../../dom.js';
+import { bytes } from '../../words.js';
+import * as backup from '../actions/backups.js';
+import * as snapshot from '../actions/snapshots.js';
+import { create, label, remove } from '../actions/volumes.js';
+import { PAGE, all, costly, get, may } from '../api.js';
+import { asOf, buttons, choice, filter, list, pager, size, volumeLink } from '../widgets.js';
+
+/** The ids of the selected volumes. An action takes only those that the page shows. */
+const selected = new Set();
+addEventListener('hashchange', () => selected.clear());
+
+export function stateOf(volume) {
+  const { word, urgency } = healthOf(volume);
+  return element(`span.${urgency}`, {}, word);
+}
+
+export const mirrorsOf = ({ policy, condition }) => copies({ mirrors: policy.mirrors, condition });
+
+/** Omits the labels that Ashlar sets for itself. */
+export function labelsOf(volume, most) {
+  return labels({ labels: Object.fromEntries(Object.entries(volume.labels).filter(([key]) => !key.startsWith('ashlar.io/'))) }, most);
+}
+
+function checkbox(text, items) {
+  const onclick = ({ target }) => {
+    items.forEach(({ id }) => (target.checked ? selected.add(id) : selected.delete(id)));
+    dispatchEvent(new Event('redraw'));
+  };
+  return element('input', { type: 'checkbox', 'aria-label': text, 'data-key': text, checked: items.every(({ id }) => selected.has(id)), onclick });
+}
+
+export async function volumes({ query: { search, health, sort, cursor } }) {
+  const [page, stores] = await Promise.all([
+    search || health || sort
+      ? costly('volumes', { search, health, sort: sort ?? 'name', cursor, limit: PAGE })
+      : get('volumes', { cursor, limit: PAGE }),
+    all('backup-stores'),
+  ]);
+  return () => {
+    const chosen = page.items.filter(({ id }) => selected.has(id));
+    const names = chosen.map(({ name }) => name);
+    return {
+      title: 'Volumes',
+      actions: chosen.length
+        ? [element('span', {}, `${chosen.length} selected`),
+          buttons(snapshot.take(names), backup.create(names, stores), backup.schedule(names, stores), label(names), remove(chosen))]
+        : buttons(create()),
+      above: element('div.buttons', {},
+        filter('search', 'Search names and labels'), choice('health', 'Any state', ['', 'healthy', 'degraded', 'unavailable']), asOf(page)),
+      below: [list(page.items, [
+        may('volumes') && [checkbox('Select all on this page', page.items), (row) => checkbox(`Select ${row.name}`, [row]), '.select'],
+        ['Volume', (row) => volumeLink(row.name), '.long', ''],
+        ['State', stateOf, '', 'health'],
+        ['Mirrors', mirrorsOf, '.wide'],
+        ['Size', (row) => bytes(row.size), '.number', 'size'],
+        ['Data', (row) => size(row.usedBytes), '.number', 'used'],
+        ['Coordinator', (row) => row.coordinator ?? element('span.quiet', {}, 'idle'), '.wide.short'],
+        ['Labels', (row) => element('span.labels', {}, labelsOf(row, 2)), '.wide'],
+      ], search || health || cursor ? 'No volume matches.' : 'There are no volumes yet.'), pager(page)],
+    };
+  };
+}
