@@ -58,4 +58,9 @@ public final class InProcessCommand {
                         () -> words + " has not ended: " + output);
         return new Result(code, output.toString());
     }
+
+    /** Throws unless the words are a valid command line. */
+    public static void parse(String... words) {
+        OptionsPage.ashlar().parseArgs(words);
+    }
 }

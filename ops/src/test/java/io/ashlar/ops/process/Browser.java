@@ -1,10 +1,12 @@
 package io.ashlar.ops.process;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -112,6 +115,116 @@ final class Browser implements AutoCloseable {
     /** Returns the visible text of the first element that matches a CSS selector. */
     String text(String selector) {
         return value("document.querySelector('" + selector + "').innerText").asText();
+    }
+
+    /**
+     * Clicks the first element that matches an XPath expression with the mouse, as soon as there is
+     * one that nothing covers.
+     */
+    void click(String xpath) {
+        JsonNode at =
+                Await.until(
+                        xpath,
+                        LIMIT,
+                        () ->
+                                value(
+                                        """
+                                        ((node) => {
+                                          node?.scrollIntoView({ block: 'center' });
+                                          const box = node?.getClientRects()[0];
+                                          const at = box && [box.x + box.width / 2, box.y + box.height / 2];
+                                          return at && node.contains(document.elementFromPoint(...at)) ? at : document.body.innerText;
+                                        })(document.evaluate("%s", document).iterateNext())
+                                        """
+                                                .formatted(xpath)),
+                        JsonNode::isArray);
+        send(
+                session + "/actions",
+                Map.of(
+                        "actions",
+                        List.of(
+                                Map.of(
+                                        "type",
+                                        "pointer",
+                                        "id",
+                                        "mouse",
+                                        "actions",
+                                        List.of(
+                                                Map.of(
+                                                        "type",
+                                                        "pointerMove",
+                                                        "duration",
+                                                        0,
+                                                        "x",
+                                                        at.get(0).asInt(),
+                                                        "y",
+                                                        at.get(1).asInt()),
+                                                Map.of("type", "pointerDown", "button", 0),
+                                                Map.of("type", "pointerUp", "button", 0))))));
+    }
+
+    /** Waits until a visible element contains a text. */
+    void awaitText(String selector, String wanted) {
+        Await.until(
+                wanted,
+                LIMIT,
+                () ->
+                        value(
+                                        "[document.querySelector('%s')].find(e => !e?.closest('[hidden]'))?.innerText ?? ''"
+                                                .formatted(selector))
+                                .asText(),
+                text -> text.contains(wanted));
+    }
+
+    void emulate(int width, int height, String colorScheme) {
+        send(
+                session + "/goog/cdp/execute",
+                Map.of(
+                        "cmd",
+                        "Emulation.setDeviceMetricsOverride",
+                        "params",
+                        Map.of(
+                                "width",
+                                width,
+                                "height",
+                                height,
+                                "deviceScaleFactor",
+                                1,
+                                "mobile",
+                                false)));
+        send(
+                session + "/goog/cdp/execute",
+                Map.of(
+                        "cmd",
+                        "Emulation.setEmulatedMedia",
+                        "params",
+                        Map.of(
+                                "features",
+                                List.of(
+                                        Map.of(
+                                                "name",
+                                                "prefers-color-scheme",
+                                                "value",
+                                                colorScheme)))));
+    }
+
+    /** Returns the serious and critical violations that axe-core finds on the page. */
+    String violations() throws IOException {
+        if (!value("'axe' in window").asBoolean()) {
+            try (InputStream axe =
+                    Objects.requireNonNull(getClass().getResourceAsStream("/axe.min.js"))) {
+                send(
+                        session + "/execute/sync",
+                        Map.of("script", new String(axe.readAllBytes(), UTF_8), "args", List.of()));
+            }
+        }
+        return value(
+                        """
+                        axe.run({ preload: false }).then(({ violations }) => violations
+                          .filter(({ impact }) => ['serious', 'critical'].includes(impact))
+                          .map(({ id, nodes }) => `${id}: ${nodes[0].html}`).join())
+                        """)
+                .asText();
     }
 
     /** Types on the keyboard. Special keys use WebDriver's code points. */

@@ -43,25 +43,25 @@ class ConsoleIT {
         try (Browser browser = Browser.start(400, 900);
                 Program console = cluster.daemon("console", "--listen", "127.0.0.1:0")) {
             browser.open(address(console));
-            awaitText(browser, "#summary", "The cluster is healthy");
+            browser.awaitText("#summary", "The cluster is healthy");
 
             cluster.kill("server-2");
-            awaitText(browser, "#summary", "1 volume degraded, 1 server down");
+            browser.awaitText("#summary", "1 volume degraded, 1 server down");
             String troubles = browser.text("#troubles");
             assertTrue(troubles.contains("server-2 is down: db has reduced redundancy"), troubles);
             assertTrue(troubles.contains("Restart server-2."), troubles);
 
             // '/' focuses the filter, Tab moves to the volume's name, and Enter opens the volume.
             browser.type("/db");
-            awaitText(browser, "#volumes", "degraded");
+            browser.awaitText("#volumes", "degraded");
             browser.type("\t" + ENTER);
-            awaitText(browser, ".detail", "unreachable");
+            browser.awaitText(".detail", "unreachable");
             assertEquals(400, browser.value("document.documentElement.scrollWidth").asInt());
             browser.picture(PICTURES.resolve("narrow.png"));
             assertEquals(List.of(), browser.complaints());
 
             cluster.restart("server-2");
-            awaitText(browser, "#summary", "The cluster is healthy");
+            browser.awaitText("#summary", "The cluster is healthy");
         }
     }
 
@@ -77,21 +77,26 @@ class ConsoleIT {
             String page = address(api).replaceFirst("/?$", "/console/");
             browser.open(page);
             signIn(browser, "wrong");
-            awaitText(browser, "#refusal", "The token is unknown");
+            browser.awaitText("#refusal", "The token is unknown");
 
             signIn(browser, token);
-            awaitText(browser, "#volumes", "a=" + markup);
-            assertEquals(page, browser.value("location.href").asText());
+            browser.click("//a[.='Volumes']");
+            browser.awaitText("h1#title", "Volumes");
+            browser.click("//a[.='ledger']");
+            browser.awaitText("main", "a=" + markup);
+            assertEquals(page + "#volume/ledger", browser.value("location.href").asText());
             assertEquals("", browser.value("Object.keys(localStorage) + document.cookie").asText());
             browser.value("document.querySelector('#sign-out').click()");
             awaitSignedOut(browser);
 
             signIn(browser, token);
-            awaitText(browser, "#volumes", "ledger");
-            browser.type("/\t" + ENTER);
-            awaitText(browser, ".detail", "No snapshots");
+            browser.click("//a[.='Volumes']");
+            browser.awaitText("h1#title", "Volumes");
+            // Tab passes the filter of states and the four sortable columns.
+            browser.type("/" + "\t".repeat(6) + ENTER);
+            browser.awaitText("main", "No snapshots");
             cluster.ashlar("token", "revoke", "page");
-            awaitText(browser, "#refusal", "revoked");
+            browser.awaitText("#refusal", "revoked");
             awaitSignedOut(browser);
             assertEquals(page, browser.value("location.href").asText());
             assertEquals(
@@ -103,19 +108,19 @@ class ConsoleIT {
         }
     }
 
-    private static void signIn(Browser browser, String token) {
-        awaitText(browser, "#sign-in:not([hidden])", "Token");
+    static void signIn(Browser browser, String token) {
+        browser.awaitText("#sign-in:not([hidden])", "Token");
         browser.type(token + ENTER);
     }
 
     private static void awaitSignedOut(Browser browser) {
-        awaitText(browser, "#sign-in:not([hidden])", "Token");
+        browser.awaitText("#sign-in:not([hidden])", "Token");
         assertFalse(
                 browser.value("document.documentElement.outerHTML").asText().contains("ledger"));
         assertEquals(0, browser.value("sessionStorage.length").asInt());
     }
 
-    private static String address(Program console) {
+    static String address(Program console) {
         return Await.until(
                         "the console listens",
                         LIMIT,
@@ -125,19 +130,6 @@ class ConsoleIT {
                 .map((MatchResult found) -> found.group(1))
                 .findFirst()
                 .orElseThrow();
-    }
-
-    /** A hidden element has text too, but cannot take the keys that a test types next. */
-    private static void awaitText(Browser browser, String selector, String wanted) {
-        Await.until(
-                wanted,
-                LIMIT,
-                () ->
-                        browser.value(
-                                        "[document.querySelector('%s')].find(e => !e?.closest('[hidden]'))?.innerText ?? ''"
-                                                .formatted(selector))
-                                .asText(),
-                text -> text.contains(wanted));
     }
 
     @Test
@@ -150,7 +142,7 @@ class ConsoleIT {
                                 new ClusterWatch(group(hostile), List::of))) {
             long began = System.nanoTime();
             browser.open("http://" + console.address() + "/");
-            awaitText(browser, "#count", "10,000 volumes");
+            browser.awaitText("#count", "10,000 volumes");
             Duration took = Duration.ofNanos(System.nanoTime() - began);
             System.out.println("console: 10,000 volumes after " + took.toMillis() + " ms");
             assertEquals(
@@ -168,12 +160,12 @@ class ConsoleIT {
                     browser.value("document.querySelector('#servers .use').innerText.trim()")
                             .asText());
 
-            awaitText(browser, "#capacity", "150 TiB");
-            awaitText(browser, "#snapshots", "volume-7@monday");
-            awaitText(browser, "#backups", "/<b>store</b>");
-            awaitText(browser, "#backups", "overdue");
+            browser.awaitText("#capacity", "150 TiB");
+            browser.awaitText("#snapshots", "volume-7@monday");
+            browser.awaitText("#backups", "/<b>store</b>");
+            browser.awaitText("#backups", "overdue");
             for (String latest : List.of("Reads 1.5k/s", "Written 2 MiB/s", "Mean 0.25 ms")) {
-                awaitText(browser, "#rates", latest);
+                browser.awaitText("#rates", latest);
             }
             assertTrue(
                     browser.value("document.querySelector('#rates .line').getAttribute('d')")
@@ -191,9 +183,9 @@ class ConsoleIT {
                             .toString());
 
             browser.value("document.querySelector('#next').click()");
-            awaitText(browser, "#range", "201 to 400");
+            browser.awaitText("#range", "201 to 400");
             browser.type("/volume-99");
-            awaitText(browser, "#count", "111 of 10,000 volumes");
+            browser.awaitText("#count", "111 of 10,000 volumes");
             browser.picture(PICTURES.resolve("many.png"));
             assertEquals(List.of(), browser.complaints());
         }

@@ -1,0 +1,265 @@
+package io.ashlar.ops.process;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.ops.attach.BulkClient;
+import io.ashlar.ops.cli.InProcessCommand;
+import io.ashlar.ops.report.VolumeReport;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Manages a real cluster by clicking in Chromium. Every command that a form shows must be valid.
+ */
+@Tag("long")
+class ConsoleActionsIT {
+    private static final byte[] DATA = "0123456789abcdef".repeat(4096).getBytes(UTF_8);
+    private static final List<String> PAGES =
+            List.of(
+                    "overview",
+                    "volumes",
+                    "volume/a-db",
+                    "servers",
+                    "backups",
+                    "replication",
+                    "jobs",
+                    "events");
+
+    private final Browser browser = Browser.start(1280, 900);
+
+    @AfterEach
+    void close() {
+        browser.close();
+    }
+
+    @Test
+    void clicksLeadFromAnEmptyClusterToARestoredBackup(@TempDir Path store) throws IOException {
+        try (LocalCluster cluster = LocalCluster.start("console-actions");
+                Program api =
+                        cluster.daemon(
+                                "api",
+                                "--listen",
+                                "127.0.0.1:0",
+                                "--backup-store",
+                                "main=" + store)) {
+            browser.open(ConsoleIT.address(api));
+            ConsoleIT.signIn(
+                    browser, cluster.ashlar("token", "create", "ann", "--role", "admin").strip());
+            browser.awaitText("main", "There are no volumes yet");
+            createDespiteALostReply();
+            try (BulkClient client = cluster.attach("server-1", "a-db")) {
+                client.write(0, DATA, 0, DATA.length);
+                client.flush();
+            }
+            changeAndBackUp();
+            deleteAndRestore();
+            try (BulkClient client = cluster.attach("server-1", "a-db")) {
+                assertArrayEquals(DATA, client.read(0, DATA.length));
+            }
+            handleALostServer(cluster);
+            checkAccessibility();
+            checkRoles(cluster);
+            assertEquals(List.of(), browser.complaints());
+
+            cluster.killPeers();
+            browser.awaitText("#stale", "shows old data");
+        }
+    }
+
+    private void createDespiteALostReply() throws IOException {
+        fill("Create a volume", "name", "a-db", "size", "64MiB");
+        assertEquals("", browser.violations());
+        browser.value(
+                """
+                ((real) => {
+                  window.fetch = async (path, options) => {
+                    const answer = await real(path, options);
+                    if (options.method !== 'POST') return answer;
+                    window.fetch = real;
+                    throw new Error('the reply was lost');
+                  };
+                  document.querySelector('dialog form').requestSubmit();
+                  document.querySelector('dialog form').requestSubmit();
+                })(fetch)
+                """);
+        browser.awaitText("dialog", "It may have taken effect");
+        submit();
+    }
+
+    private void changeAndBackUp() {
+        act("Grow a-db", "size", "0.125g");
+        browser.awaitText("main", "128 MiB");
+        act("Take a snapshot", "name", "monday");
+        act("Clone a-db@monday");
+        browser.awaitText("ul ul ul", "a-db-clone");
+        act("Revert a-db to monday", "confirm", "a-db");
+        browser.awaitText("#activity", "Revert volume (a-db): succeeded");
+        act("Back up a-db");
+        browser.awaitText("main", "Backup in main");
+        act("Schedule backups", "keep", "3");
+        act("Unschedule the backups");
+        act("Schedule snapshots");
+        fill("Schedule snapshots", "period", "60m");
+        browser.click("//dialog//button[@type='submit']");
+        browser.awaitText("dialog", "unschedule it first");
+        browser.click("//button[.='Close']");
+        act("Unschedule the snapshots");
+        act("Publish a-db", "node", "web");
+        browser.awaitText("main pre", "--server");
+        checkCommands("main pre");
+        act("Unpublish a-db", "confirm", "a-db");
+    }
+
+    private void deleteAndRestore() {
+        browser.click("//a[.='Volumes']");
+        browser.click("//th/input");
+        act("Label 2 volumes", "labels", "team=<b>web");
+        browser.awaitText("main", "team=<b>web");
+        fill("Delete 2 volumes", "confirm", "2 volume");
+        browser.awaitText("dialog", "will be lost");
+        assertTrue(
+                browser.value("document.querySelector('dialog [type=submit]').disabled")
+                        .asBoolean());
+        browser.type("s");
+        browser.click("//input[@name='snapshots']");
+        submit();
+        browser.awaitText("main", "There are no volumes yet");
+
+        browser.click("//a[.='Backups']");
+        browser.click("//a[.='a-db']");
+        act("Restore a-db@", "mirrors", "2");
+        browser.awaitText("#activity", "(a-db-restored): succeeded");
+        browser.click("//a[.='Volumes']");
+        browser.click("//a[.='a-db-restored']");
+        act("Rename", "name", "a-db");
+        act("Take a snapshot");
+        browser.awaitText("main", "Of an earlier volume");
+    }
+
+    private void handleALostServer(LocalCluster cluster) {
+        List<String> holders =
+                cluster.volume("a-db").mirrors().stream().map(VolumeReport.Mirror::server).toList();
+        String lost = holders.getFirst();
+        String other =
+                Stream.of("server-1", "server-2", "server-3")
+                        .filter(name -> !holders.contains(name))
+                        .findAny()
+                        .orElseThrow();
+        cluster.ashlar("volume", "set", "a-db", "--min-copies", "2");
+        cluster.kill(lost);
+        browser.click("//a[.='Overview']");
+        browser.awaitText("main", "Restart " + lost);
+        act("Lower the minimum of copies of a-db");
+        browser.click("//a[.='Servers']");
+        act("Put " + other);
+        browser.awaitText("main", "Exit maintenance");
+    }
+
+    private void checkAccessibility() throws IOException {
+        for (String page : PAGES) {
+            visit(page);
+            browser.emulate(400, 900, "dark");
+            assertEquals(400, browser.value("document.documentElement.scrollWidth").asInt(), page);
+            assertEquals("", browser.violations(), page);
+            browser.emulate(1280, 900, "light");
+            assertEquals("", browser.violations(), page);
+        }
+    }
+
+    private void checkRoles(LocalCluster cluster) {
+        cluster.ashlar("volume", "create", "b-secret", "--size", "1MiB", "--mirrors", "1");
+        become(cluster, "viewer --role viewer");
+        for (String page : PAGES) {
+            visit(page);
+            assertEquals(0, buttons(), page);
+        }
+        become(cluster, "user --role volumes");
+        visit("servers");
+        assertEquals(0, buttons());
+        become(cluster, "tenant --role volumes --prefix a- --quota-volumes 4");
+        browser.awaitText("main", "25 %");
+        assertFalse(browser.text("header").contains("Servers"));
+        for (String page : PAGES.stream().filter(name -> !name.equals("servers")).toList()) {
+            visit(page);
+            assertFalse(browser.text("main").contains("secret"), page);
+        }
+        visit("volumes");
+        assertEquals(1, buttons());
+    }
+
+    private int buttons() {
+        return browser.value("document.querySelectorAll('main button').length").asInt();
+    }
+
+    private void become(LocalCluster cluster, String token) {
+        browser.click("//button[.='Sign out']");
+        ConsoleIT.signIn(browser, cluster.ashlar(("token create " + token).split(" ", -1)).strip());
+        browser.awaitText("main", "Recent events");
+    }
+
+    private void visit(String page) {
+        browser.value(
+                "new Promise((done) => { addEventListener('hashchange', () => done()); location.hash = '%s'; })"
+                        .formatted(page));
+        awaitLoaded();
+    }
+
+    /** Parts that arrive late move the buttons below them. */
+    private void awaitLoaded() {
+        Await.until(
+                "the page is loaded",
+                Duration.ofMinutes(1),
+                () -> browser.text("main"),
+                text -> !text.contains("Loading") && !text.contains("is unknown"));
+    }
+
+    private void act(String title, String... fields) {
+        fill(title, fields);
+        submit();
+    }
+
+    /** Opens the action whose title starts so, and types into fields, given as names and values. */
+    private void fill(String title, String... fields) {
+        awaitLoaded();
+        browser.click("//button[starts-with(@title, '%s')]".formatted(title));
+        browser.awaitText("dialog[open]", title);
+        for (int i = 0; i < fields.length; i += 2) {
+            browser.value(
+                    "document.querySelector('dialog [name=%s]').select()".formatted(fields[i]));
+            browser.type(fields[i + 1]);
+        }
+        checkCommands("dialog pre");
+    }
+
+    private void checkCommands(String selector) {
+        browser.text(selector)
+                .lines()
+                .forEach(line ->
+                        InProcessCommand.parse(
+                                line.substring("ashlar ".length())
+                                        .replace("'", "")
+                                        .split(" ", -1)));
+    }
+
+    private void submit() {
+        browser.click("//dialog//button[@type='submit']");
+        Await.until(
+                "the form closes",
+                Duration.ofMinutes(1),
+                () ->
+                        browser.value("document.querySelector('dialog[open]')?.innerText ?? ''")
+                                .asText(),
+                String::isEmpty);
+    }
+}
