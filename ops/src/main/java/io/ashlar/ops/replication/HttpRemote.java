@@ -22,6 +22,7 @@ import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
@@ -172,7 +173,8 @@ final class HttpRemote implements RemoteCluster, AutoCloseable {
             return response.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof SSLHandshakeException refused
-                    && refused.getCause() instanceof CertificateException) {
+                    && Stream.<Throwable>iterate(refused, Objects::nonNull, Throwable::getCause)
+                            .anyMatch(CertificateException.class::isInstance)) {
                 close(); // the next request reads the file of authorities again
                 throw new StorageException(
                         ErrorCode.DENIED,

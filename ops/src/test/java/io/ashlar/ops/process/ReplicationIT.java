@@ -28,7 +28,7 @@ class ReplicationIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private record Site(LocalCluster cluster, Program api) implements AutoCloseable {
-        static Site start(String name) {
+        static Site start(String name, Path tls) {
             LocalCluster cluster =
                     LocalCluster.start(
                             name,
@@ -36,7 +36,16 @@ class ReplicationIT {
                             "--peers=1",
                             "--runners=1",
                             "--device-bytes=" + (8L << 30));
-            return new Site(cluster, cluster.daemon("api", "--listen", address(cluster)));
+            return new Site(
+                    cluster,
+                    cluster.daemon(
+                            "api",
+                            "--listen",
+                            address(cluster),
+                            "--https-certificate",
+                            tls + "/cert.pem",
+                            "--https-key",
+                            tls + "/key.pem"));
         }
 
         /** The port that a second server would have. */
@@ -57,7 +66,7 @@ class ReplicationIT {
                             .get("secret")
                             .asText());
             run(
-                    "remote add other --keep 2 --url http://%s --token-file %s"
+                    "remote add other --keep 2 --url https://%s --token-file %s"
                             .formatted(address(other.cluster), token));
         }
 
@@ -99,10 +108,18 @@ class ReplicationIT {
         DatabaseIT.findWhatIsNeeded();
         Path home = Files.createTempDirectory("ashlar-replication-");
         Program.run(LIMIT, "chmod", "755", home.toString());
-        try (Site main = Site.start("replication-main");
-                Site standby = Site.start("replication-standby")) {
+        Path tls = Certificates.make(home).daemons();
+        try (Site main = Site.start("replication-main", tls);
+                Site standby = Site.start("replication-standby", tls)) {
             main.pullFrom(standby, home.resolve("standby.token"));
             standby.pullFrom(main, home.resolve("main.token"));
+            Await.until(
+                    "a refusal",
+                    LIMIT,
+                    () -> standby.run("remote list"),
+                    text -> text.contains("is not trusted"));
+            List.of(main, standby)
+                    .forEach(site -> site.run("remote set other --ca-file " + tls + "/ca.pem"));
             main.run("volume create tables --size 1GiB --mirrors 1");
             main.run("volume create log --size 512MiB --mirrors 1");
             main.run("replication create shop tables log --remote other --every 5s");

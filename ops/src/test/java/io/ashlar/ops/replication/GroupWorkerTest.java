@@ -7,13 +7,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.NewBeginning;
+import io.ashlar.metadata.catalog.TableCopy;
+import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.replication.GroupRole;
 import io.ashlar.metadata.model.replication.PeerCall;
 import io.ashlar.metadata.model.replication.ReplicationPoint;
 import io.ashlar.metadata.model.replication.RoleChange;
+import io.ashlar.metadata.table.MemoryTables;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -218,5 +223,20 @@ class GroupWorkerTest {
         assertRefused("has changed meanwhile", () -> cycle(replica, primary));
         cycle(replica, primary);
         assertFalse(replica.volume("data").extents().getFirst().lossUntold());
+    }
+
+    @Test
+    void anImportedReplicaStaysFencedAndTrustsNoCommonPoint() {
+        replicate();
+        MemoryTables imported = new MemoryTables();
+        TableCopy.read(
+                replica.catalog.tables(),
+                row -> TableCopy.put(imported, new NewBeginning(5000).of(row)));
+        TableCopy.complete(imported);
+        VolumeId data = replica.group().volumes().getFirst();
+        assertTrue(ReplicationRule.fenced(imported, data).isPresent());
+        assertEquals(
+                Optional.empty(),
+                ReplicationRule.groupOf(imported, data).orElseThrow().state().base());
     }
 }

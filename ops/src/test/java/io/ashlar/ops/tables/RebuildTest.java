@@ -20,6 +20,7 @@ import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.table.MemoryTables;
 import io.ashlar.ops.tables.Rebuild.Missing;
 import io.ashlar.ops.tables.ServerWords.CutWords;
@@ -453,5 +454,19 @@ class RebuildTest {
         List<ServerWords> more = new ArrayList<>(servers);
         more.add(new ServerWords(1, 0, "more", new UUID(3, 9), CLUSTER, List.of(device)));
         return more;
+    }
+
+    @Test
+    void aReplicaNeedsADecision() {
+        volume(5, "db" + ReplicationRow.MIRROR_SUFFIX, List.of());
+        Rebuild.Result asked = Rebuild.of(servers(), NONE);
+        assertTrue(asked.open() && asked.questions().toString().contains("was a replica"));
+        assertEquals(
+                "db",
+                tables(Rebuild.of(servers(), answers(Set.of(5L), Set.of())))
+                        .volumes()
+                        .rows()
+                        .getFirst()
+                        .name());
     }
 }
