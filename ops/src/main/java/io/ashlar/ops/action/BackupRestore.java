@@ -137,11 +137,20 @@ public final class BackupRestore {
             VolumePolicy policy,
             Optional<Integer> blockSize,
             Map<String, String> labels) {
-        int blockBytes = blockSize.orElseGet(() -> backups.blockBytes(backup));
+        Backups.VolumeSettings saved = backups.settings(backup);
+        int blockBytes = blockSize.orElse(saved.blockBytes());
         Optional<VolumeRow> existing = cluster.findVolume(name);
         if (existing.isEmpty()) {
             return toNewVolume(
-                    name, request, () -> create(name, backup.size(), policy, blockBytes, labels));
+                    name,
+                    request,
+                    () ->
+                            create(
+                                    name,
+                                    backup.size(),
+                                    policy,
+                                    new Backups.VolumeSettings(blockBytes, saved.labels()),
+                                    labels));
         }
         VolumeRewrite rewrite = new VolumeRewrite(cluster, existing.get(), warnings);
         OverwritePolicy options =
@@ -177,8 +186,8 @@ public final class BackupRestore {
             VolumePolicy policy,
             Map<String, String> labels) {
         long size = Math.max(minimumBytes, backup.size());
-        int blockBytes = backups.blockBytes(backup);
-        toNewVolume(name, request, () -> create(name, size, policy, blockBytes, labels));
+        Backups.VolumeSettings saved = backups.settings(backup);
+        toNewVolume(name, request, () -> create(name, size, policy, saved, labels));
     }
 
     /** The command that created a volume for this backup may be repeated as it was. */
@@ -264,7 +273,7 @@ public final class BackupRestore {
             String name,
             long sizeBytes,
             VolumePolicy policy,
-            int blockBytes,
+            Backups.VolumeSettings saved,
             Map<String, String> labels) {
         if (backup.encrypted() && policy.key().isEmpty()) {
             throw new StorageException(
@@ -274,13 +283,13 @@ public final class BackupRestore {
         }
         if (policy.key().isEmpty()
                 && !labels.containsKey(VolumeCompression.LABEL)
-                && VolumeCompression.of(backups.labels(backup)) == VolumeCompression.ZSTD) {
+                && VolumeCompression.of(saved.labels()) == VolumeCompression.ZSTD) {
             try {
                 return create(
                         name,
                         sizeBytes,
                         policy,
-                        blockBytes,
+                        saved,
                         VolumeCompression.addTo(labels, Optional.of("zstd")));
             } catch (StorageException e) {
                 if (e.code() != ErrorCode.WRONG_VERSION) {
@@ -291,7 +300,7 @@ public final class BackupRestore {
             }
         }
         return new VolumeCreation(cluster, labels)
-                .create(name, sizeBytes, 0, policy, blockBytes)
+                .create(name, sizeBytes, 0, policy, saved.blockBytes())
                 .volume();
     }
 

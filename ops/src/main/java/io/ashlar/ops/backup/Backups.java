@@ -259,10 +259,15 @@ public final class Backups implements AutoCloseable {
         return current(backup).extension().blockBytes();
     }
 
-    /** Returns the labels that the volume had when it was backed up. */
+    /** What a backup records of its volume, besides the data. */
     @Internal
-    public Map<String, String> labels(Backup backup) {
-        return current(backup).extension().labels();
+    public record VolumeSettings(int blockBytes, Map<String, String> labels) {}
+
+    /** Reads those settings with one request. */
+    @Internal
+    public VolumeSettings settings(Backup backup) {
+        var extension = current(backup).extension();
+        return new VolumeSettings(extension.blockBytes(), extension.labels());
     }
 
     private Root current(Backup backup) {
