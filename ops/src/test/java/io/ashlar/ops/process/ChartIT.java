@@ -225,7 +225,8 @@ class ChartIT {
         }
         // TLS for all six, master keys for the servers, the controller and the API, the sidecar's
         // TLS, the API's certificate, and backup keys for the API, the controller and the runners.
-        assertEquals(14, secrets.size());
+        // For replication, the runners also get the master keys and the remotes' tokens.
+        assertEquals(16, secrets.size());
         secrets.forEach(secret -> assertEquals(0440, secret.path("defaultMode").asInt()));
     }
 
