@@ -49,6 +49,15 @@ final class LostVersions {
         }
     }
 
+    /** Forgets the searches for the versions that are readable in an image. */
+    void found(PageImage image) {
+        for (int i = 0; i < image.kinds().length && !searched.isEmpty(); i++) {
+            if (image.kinds()[i] < PageImage.LOST) {
+                searched.remove(new Key(image.block(i), image.seqs()[i]));
+            }
+        }
+    }
+
     /** Returns the blocks of an image with a lost version that one of the mirrors may hold. */
     BlockSet recoverable(PageImage image, Collection<MirrorId> mirrors) {
         BlockSet blocks = new BlockSet();

@@ -477,6 +477,7 @@ final class Resync {
         long id = state.nextRequest();
         copying.add(id);
         state.send(target, new MirrorRequest.CopyPage(id, image));
+        repair.copied(image);
         stale.removePage(fetch.page(), image.mask());
         state.port.noted(
                 new Note.BlocksCopied(

@@ -106,6 +106,14 @@ final class VersionRepair {
         return lost.recoverable(image, mirrors);
     }
 
+    /**
+     * Called when a resync sends an image. Its target may gain a version for which it was searched
+     * in vain.
+     */
+    void copied(PageImage image) {
+        lost.found(image);
+    }
+
     /** Starts on the next blocks, unless a repair is in progress. Pages take turns. */
     void advance() {
         if (step != Step.IDLE || queued.isEmpty()) {

@@ -61,6 +61,12 @@ final class SimulationTest {
         assertClean(2_190_426_425L);
     }
 
+    /** A target lacks a lost version, gets it from a returning mirror, and is resynced again. */
+    @Test
+    void aSecondResyncKeepsAVersionThatItsTargetHasGained() {
+        assertClean(1_912_217_891);
+    }
+
     /** The outage begins after the lease was released, and before the successor has it. */
     @Test
     void theOldCoordinatorServesWhileItsSuccessorWaitsForMetadata() {
