@@ -12,6 +12,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClassUsage;
 import io.ashlar.metadata.model.ClusterSettings;
+import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.ExtentRow;
@@ -822,4 +823,8 @@ public sealed interface Answer {
             rows = List.copyOf(rows);
         }
     }
+
+    /** The cluster's settings for deletion. */
+    @Internal
+    record Deletion(DeletionSettings settings) implements Answer {}
 }

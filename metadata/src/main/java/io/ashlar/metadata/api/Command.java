@@ -16,6 +16,7 @@ import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DaemonName;
+import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.DrillRun;
@@ -1136,4 +1137,8 @@ public sealed interface Command {
      */
     @Internal
     record RecordIdle(VolumeId volume, long epoch, long seqs) implements Command {}
+
+    /** Replaces the cluster's settings for deletion. Answered with {@code Done}. */
+    @Internal
+    record ConfigureDeletion(DeletionSettings settings) implements Command {}
 }

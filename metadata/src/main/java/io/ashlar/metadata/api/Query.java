@@ -536,4 +536,8 @@ public sealed interface Query {
     /** Lists the remotes. The answer is {@link Answer.Remotes}. */
     @Internal
     record ListRemotes() implements Query {}
+
+    /** Reads the cluster's settings for deletion. The answer is {@link Answer.Deletion}. */
+    @Internal
+    record ShowDeletion() implements Query {}
 }

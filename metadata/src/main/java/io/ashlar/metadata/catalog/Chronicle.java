@@ -183,7 +183,7 @@ public final class Chronicle {
             case Event.DeviceSlowChanged e -> slow(e);
             case Event.DeviceReported e -> devices(e.server());
             case Event.DeviceRemoved e -> devices(e.server());
-            case Event.SettingsChanged _, Event.BalancerSwitched _ ->
+            case Event.SettingsChanged _, Event.BalancerSwitched _, Event.DeletionConfigured _ ->
                     () -> List.of(row(NewsKind.SETTINGS_CHANGED, "", "", "", 0, ""));
             case Event.ClusterFormed _ -> NOTHING;
             case Event.LeaseReleased _ -> NOTHING;

@@ -28,6 +28,7 @@ import io.ashlar.metadata.catalog.query.UsageLists;
 import io.ashlar.metadata.catalog.query.VolumeLists;
 import io.ashlar.metadata.catalog.rules.CompressionRule;
 import io.ashlar.metadata.catalog.rules.CopyBudgetRule;
+import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.catalog.rules.HoldRule;
 import io.ashlar.metadata.catalog.rules.ProtectionRule;
@@ -90,6 +91,7 @@ public final class Reader {
                     Views.volume(tables, q.volume())
                             .<Answer>map(Answer.Volume::new)
                             .orElseGet(() -> notFound("no volume with id " + q.volume()));
+            case Query.ShowDeletion() -> new Answer.Deletion(DeletionRule.settings(tables));
             case Query.ListSnapshots q -> SnapshotLists.answer(tables, q);
             case Query.ShowCompression q -> CompressionRule.answer(tables, q);
             case Query.ListReplications q ->

@@ -12,6 +12,7 @@ import io.ashlar.metadata.catalog.rules.SelectorQueue;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.Assignment;
 import io.ashlar.metadata.model.Counters;
+import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.ExtentRow;
@@ -79,6 +80,8 @@ public final class TableCopy {
         tables.table(Schema.REMOTES).scan((_, row) -> to.accept(new TableRow.Remote(row)));
         tables.table(Schema.REPLICATIONS)
                 .scan((_, row) -> to.accept(new TableRow.Replication(row)));
+        tables.table(Schema.DELETION_SETTINGS)
+                .scan((_, row) -> to.accept(new TableRow.Deletion(row)));
         tables.requests().scan((id, made) -> to.accept(new TableRow.Request(id, made)));
     }
 
@@ -122,6 +125,12 @@ public final class TableCopy {
             case TableRow.Remote(var r) -> add("remote", tables.table(Schema.REMOTES), r.name(), r);
             case TableRow.Replication(var r) ->
                     add("replication group", tables.table(Schema.REPLICATIONS), r.name(), r);
+            case TableRow.Deletion(var r) ->
+                    add(
+                            "the deletion settings of the",
+                            tables.table(Schema.DELETION_SETTINGS),
+                            DeletionSettings.KEY,
+                            r);
             case TableRow.Request(var id, var made) -> add("request", tables.requests(), id, made);
         }
     }

@@ -7,6 +7,7 @@ import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.proto.Rows;
+import io.ashlar.metadata.proto.internal.DeletionRows;
 import io.ashlar.metadata.proto.internal.DrillRows;
 import io.ashlar.metadata.proto.internal.LabelRows;
 import io.ashlar.metadata.proto.internal.ReplicationRows;
@@ -31,6 +32,7 @@ public final class RowMessages {
                     Warnings.class,
                     Selectors.class,
                     DrillRows.class,
+                    DeletionRows.class,
                     LabelRows.class,
                     ReplicationRows.class);
 

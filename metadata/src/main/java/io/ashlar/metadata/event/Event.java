@@ -17,6 +17,7 @@ import io.ashlar.metadata.model.CertificateRow;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.DaemonName;
+import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
@@ -79,7 +80,7 @@ public sealed interface Event {
     /**
      * The highest feature level that this version can apply, for events and for {@link Stamped}.
      */
-    int LEVEL = 13;
+    int LEVEL = 14;
 
     // The following constants are released. New code uses Feature.
 
@@ -1226,6 +1227,15 @@ public sealed interface Event {
         @Override
         public int level() {
             return Feature.REPLICATION.peerLevel();
+        }
+    }
+
+    /** The cluster's settings for deletion were replaced. No precondition. */
+    @Internal
+    record DeletionConfigured(DeletionSettings settings) implements Event {
+        @Override
+        public int level() {
+            return Feature.UNDELETE.peerLevel();
         }
     }
 }

@@ -82,7 +82,9 @@ public enum Feature {
     /** Compressed volumes. To the metadata peers, the setting is a label. */
     COMPRESSION(8, 8),
     /** Replication to another cluster. */
-    REPLICATION(13, 8);
+    REPLICATION(13, 8),
+    /** The undelete period, delete protection, and the cluster's settings for deletion. */
+    UNDELETE(14, 9);
 
     private final int peerLevel;
     private final int serverLevel;

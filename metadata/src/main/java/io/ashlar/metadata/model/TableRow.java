@@ -84,4 +84,8 @@ public sealed interface TableRow {
     /** A row of the table of replication groups. */
     @Internal
     record Replication(ReplicationRow row) implements TableRow {}
+
+    /** The cluster's settings for deletion. */
+    @Internal
+    record Deletion(DeletionSettings row) implements TableRow {}
 }

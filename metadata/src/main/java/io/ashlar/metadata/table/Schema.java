@@ -9,6 +9,7 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.CertificateRow;
+import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DrillRow;
@@ -516,6 +517,14 @@ public final class Schema {
                     KeyFormat.EXTENT,
                     message(ExtentReservation.class),
                     StorageFormat.REPLICATION);
+
+    /** Has one row, once the settings were changed. */
+    public static final TableSpec<String, DeletionSettings> DELETION_SETTINGS =
+            declare(
+                    "deletion_settings",
+                    KeyFormat.TEXT,
+                    message(DeletionSettings.class),
+                    StorageFormat.DELETION);
 
     private Schema() {}
 

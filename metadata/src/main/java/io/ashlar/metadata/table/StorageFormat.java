@@ -34,7 +34,9 @@ public enum StorageFormat {
     /** Protected backup schedules or labels of snapshots, which earlier releases would ignore. */
     PROTECTION_AND_SNAPSHOT_LABELS(8),
     /** Remotes, replication groups or their tokens. */
-    REPLICATION(9);
+    REPLICATION(9),
+    /** Settings for deletion, and the other rows that need feature level 14. */
+    DELETION(10);
 
     private final int number;
 

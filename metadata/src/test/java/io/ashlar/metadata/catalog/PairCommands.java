@@ -14,6 +14,7 @@ import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DaemonName;
+import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.DrillRun;
@@ -311,6 +312,8 @@ final class PairCommands {
                 new Command.FormCluster(Cluster.ID),
                 new Command.Configure(new ClusterSettings(PairCluster.MIB, PairCluster.STEP)),
                 new Command.SwitchBalancer(true),
+                new Command.ConfigureDeletion(
+                        new DeletionSettings(Optional.of(PairCluster.HOURLY), false)),
                 new Command.CancelOperation(ID),
                 new Command.CreateVolume(ID, "new", PairCluster.MIB, 0, PairCluster.TWO_MIRRORS),
                 new Command.PlanSnapshots(

@@ -32,6 +32,7 @@ import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.DaemonName;
+import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.DeviceChecks;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceGeneration;
@@ -592,7 +593,8 @@ public final class Samples {
                         Optional.of(ReplicationSamples.REMOTE)),
                 new Event.ReplicationChanged(ReplicationSamples.GROUP, 4),
                 new Event.ReplicationDeleted("shop", ReplicationSamples.ID, 12, true),
-                new Event.IdleRecorded(VOLUME, 2, 3));
+                new Event.IdleRecorded(VOLUME, 2, 3),
+                new Event.DeletionConfigured(DeletionSamples.SETTINGS));
     }
 
     static List<Command> commands() {
@@ -777,7 +779,8 @@ public final class Samples {
                         13,
                         ReplicationSamples.GROUP.state(),
                         ReplicationSamples.GROUP.status()),
-                new Command.RecordIdle(VOLUME, 2, 3));
+                new Command.RecordIdle(VOLUME, 2, 3),
+                new Command.ConfigureDeletion(DeletionSamples.SETTINGS));
     }
 
     private static final ServerReport REPORT =
@@ -944,7 +947,8 @@ public final class Samples {
                 new Ask.Of(new Query.ShowContents(List.of(VOLUME))),
                 new Ask.Of(new Query.ShowCompression(List.of(VOLUME))),
                 new Ask.Of(new Query.ListReplications("s", "sa", 10)),
-                new Ask.Of(new Query.ListRemotes()));
+                new Ask.Of(new Query.ListRemotes()),
+                new Ask.Of(new Query.ShowDeletion()));
     }
 
     static List<Reply> replies() {
@@ -1417,7 +1421,11 @@ public final class Samples {
                                 List.of(
                                         new TableRow.Remote(ReplicationSamples.REMOTE),
                                         new TableRow.Replication(ReplicationSamples.GROUP)),
-                                true)));
+                                true)),
+                new Reply.Answered(new Answer.Deletion(DeletionSamples.SETTINGS)),
+                new Reply.Answered(
+                        new Answer.TablePart(
+                                List.of(new TableRow.Deletion(DeletionSamples.SETTINGS)), true)));
     }
 
     /** Puts one row into every table. */
@@ -1446,6 +1454,7 @@ public final class Samples {
         tables.table(Schema.SELECTORS).put(SELECTOR.id(), SELECTOR);
         tables.table(Schema.SELECTED).put(VOLUME, SELECTED);
         tables.table(Schema.PROTECTED_JOBS).put(77L, 77L);
+        tables.table(Schema.DELETION_SETTINGS).put(DeletionSettings.KEY, DeletionSamples.SETTINGS);
         tables.table(Schema.REMOTES).put("dr", ReplicationSamples.REMOTE);
         tables.table(Schema.REPLICATIONS).put("shop", ReplicationSamples.GROUP);
         tables.table(Schema.REPLICATED).put(VOLUME, new ReplicatedVolume("shop", 1, 2, 3));

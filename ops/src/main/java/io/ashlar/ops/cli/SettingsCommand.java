@@ -1,16 +1,22 @@
 package io.ashlar.ops.cli;
 
 import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.Configure;
+import io.ashlar.metadata.api.Command.ConfigureDeletion;
 import io.ashlar.metadata.api.Command.SwitchBalancer;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Query.ShowStatus;
 import io.ashlar.metadata.model.ClusterSettings;
+import io.ashlar.metadata.model.DeletionSettings;
+import io.ashlar.ops.action.Answers;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.explain.BalanceSummary;
 import io.ashlar.ops.report.DoneReport;
+import io.ashlar.ops.report.SettingsReport;
 import io.ashlar.ops.report.StatusReport;
 import java.time.Duration;
 import java.util.Optional;
@@ -51,6 +57,20 @@ final class SettingsCommand implements Runnable {
                     "Whether mirrors are moved automatically to even out devices, and to correct zones and classes (default: on in a new cluster).")
     private Optional<OnOff> balancer = Optional.empty();
 
+    @Option(
+            names = "--undelete-period",
+            paramLabel = "PERIOD|off",
+            description =
+                    "How long a volume that is deleted from now on is kept for 'volume undelete', such as 12h or 7d; at most 365d (default: off in a new cluster).")
+    private Optional<String> undeletePeriod = Optional.empty();
+
+    @Option(
+            names = "--delete-snapshots-for-space",
+            paramLabel = "on|off",
+            description =
+                    "Whether scheduled snapshots may be deleted as the last way to relieve a nearly full device (default: on in a new cluster).")
+    private Optional<OnOff> deleteSnapshotsForSpace = Optional.empty();
+
     SettingsCommand(Session session) {
         this.session = session;
     }
@@ -58,12 +78,19 @@ final class SettingsCommand implements Runnable {
     @Override
     public void run() {
         Answer.Status now = session.ask(new ShowStatus(), Answer.Status.class);
-        if (copyBudget.isEmpty() && repairAfter.isEmpty() && balancer.isEmpty()) {
-            session.print(StatusReport.of(now).with(session.withClient(BalanceSummary::ask)));
+        boolean deletion = undeletePeriod.isPresent() || deleteSnapshotsForSpace.isPresent();
+        if (copyBudget.isEmpty() && repairAfter.isEmpty() && balancer.isEmpty() && !deletion) {
+            session.print(
+                    SettingsReport.of(
+                            StatusReport.of(now).with(session.withClient(BalanceSummary::ask)),
+                            deletionSettings()));
             return;
         }
         ClusterSettings next = changed(now.settings());
-        // The switch comes first, because it is refused during an upgrade.
+        // These two come first, because they are refused during an upgrade.
+        if (deletion) {
+            session.submit(new ConfigureDeletion(changed(deletionSettings())), Answer.Done.class);
+        }
         balancer.ifPresent(
                 value -> session.submit(new SwitchBalancer(value == OnOff.ON), Answer.Done.class));
         if (!next.equals(now.settings())) {
@@ -80,5 +107,34 @@ final class SettingsCommand implements Runnable {
         } catch (IllegalArgumentException | ArithmeticException e) {
             throw new StorageException(ErrorCode.INVALID, String.valueOf(e.getMessage()), e);
         }
+    }
+
+    private DeletionSettings changed(DeletionSettings now) {
+        return new DeletionSettings(
+                undeletePeriod.map(SettingsCommand::period).orElse(now.undeletePeriod()),
+                deleteSnapshotsForSpace
+                        .map(value -> value == OnOff.ON)
+                        .orElse(now.deleteSnapshotsForSpace()));
+    }
+
+    private static Optional<Period> period(String text) {
+        try {
+            return text.equalsIgnoreCase("off") || text.equals("0")
+                    ? Optional.empty()
+                    : Optional.of(Period.parse(text));
+        } catch (IllegalArgumentException e) {
+            throw new StorageException(
+                    ErrorCode.INVALID,
+                    "--undelete-period takes a period or 'off': " + e.getMessage(),
+                    e);
+        }
+    }
+
+    /** A leader of an earlier version behaves as with the default settings. */
+    private DeletionSettings deletionSettings() {
+        Answer answer = session.withClient(client -> client.ask(new Query.ShowDeletion()));
+        return answer instanceof Answer.Rejected why && why.code() == ErrorCode.WRONG_VERSION
+                ? DeletionSettings.DEFAULT
+                : Answers.expect(answer, Answer.Deletion.class).settings();
     }
 }

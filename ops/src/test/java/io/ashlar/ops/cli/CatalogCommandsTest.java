@@ -63,7 +63,7 @@ class CatalogCommandsTest {
             device set-class: SetDeviceClass
             device undrain: DrainDevice
             mirror move: MoveMirrors
-            settings: Configure SwitchBalancer
+            settings: Configure SwitchBalancer ConfigureDeletion
             dev: CreateVolume
             train: CreateVolume
             token create: CreateToken CreateLimitedToken

@@ -41,6 +41,7 @@ public final class EventApplier {
             case Event.NvmeAdvertised e -> ServerChanges.nvmeAdvertised(tables, e);
             case Event.VolumeConfigured e -> VolumeChanges.configured(tables, e);
             case Event.VolumeDeleted e -> VolumeChanges.deleted(tables, e);
+            case Event.DeletionConfigured e -> DeletionChanges.configured(tables, e);
             case Event.SnapshotsPlanned e -> SnapshotChanges.planned(tables, e);
             case Event.SnapshotTaken e -> SnapshotChanges.taken(tables, e);
             case Event.SnapshotDeleted e -> SnapshotChanges.deleted(tables, e);

@@ -103,6 +103,7 @@ public final class CommandPlanner {
             case Command.PublishOnly c -> PublicationPlans.publish(tables, leader, c);
             case Command.UnpublishVolume c -> PublicationPlans.unpublish(tables, c);
             case Command.DeleteVolume c -> VolumePlans.delete(tables, leader, c);
+            case Command.ConfigureDeletion c -> DeletionPlans.configure(tables, leader, c);
             case Command.RegisterServer c -> ServerPlans.register(tables, leader, c);
             case Command.AdvertiseNvme c -> ServerPlans.advertiseNvme(tables, c);
             case Command.SetDeviceSlow c -> ServerPlans.slow(tables, c);
