@@ -531,14 +531,21 @@ public sealed interface Answer {
      *
      * @param reservations what its devices must keep for rewrites
      * @param flattens the flattens that it may run, each with the free space that it must leave
+     * @param awaited its out-of-sync mirrors for which writes wait. They may use the headroom
+     * @param limitsCatchUp false if the leader runs an earlier release, which lists no such mirrors
      */
     @Internal
-    record Space(List<MirrorReservation> reservations, Map<VolumeId, Long> flattens)
+    record Space(
+            List<MirrorReservation> reservations,
+            Map<VolumeId, Long> flattens,
+            List<MirrorId> awaited,
+            boolean limitsCatchUp)
             implements Answer {
         /** Copies the collections. */
         public Space {
             reservations = List.copyOf(reservations);
             flattens = Map.copyOf(flattens);
+            awaited = List.copyOf(awaited);
         }
     }
 

@@ -25,7 +25,8 @@ import java.util.stream.Collectors;
  * Decides the next change to the list of one extent's mirrors, during one pass of {@link Repairs}.
  * It first adds a mirror, and removes the old one only when enough others are in sync. It never
  * removes a member of an in-sync set. A mirror is added only where there is space for it, and
- * removed again if the space runs out before it is complete.
+ * removed again if the space runs out before it is complete. A returning mirror that runs out of
+ * space is replaced if another device has room.
  *
  * <p>The mirrors that are not retiring are always on distinct servers. The coordinator relies on
  * that when it counts them.
@@ -159,6 +160,7 @@ final class ExtentRepair {
     private boolean mustLeave(ExtentRow row, MirrorId mirror) {
         DeviceId device = at(mirror).device();
         return leaving.contains(device)
+                || space.cannotCatchUp(mirror)
                 || (suspect.contains(device)
                         && (row.retiring().contains(mirror)
                                 || (hasOneCopy(row) && !online(row).contains(mirror))));

@@ -3,13 +3,17 @@ package io.ashlar.metadata.catalog;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.CopyTargets;
 import io.ashlar.metadata.catalog.rules.CopyTargets.Choice;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Placement;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SpaceDemand;
+import io.ashlar.metadata.model.SpaceLimits;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
@@ -56,6 +60,7 @@ final class RepairSpace {
         private final LeaderView leader;
         private final long now;
         private final Set<MirrorId> outOfSpace = new HashSet<>();
+        private final Set<MirrorId> cannotCatchUp = new HashSet<>();
         private @Nullable CopyTargets targets;
 
         private Pass(TablesView tables, LeaderView leader, long now) {
@@ -70,6 +75,47 @@ final class RepairSpace {
                         outOfSpace.add(at.mirror());
                         refusedAt.put(at.device(), now);
                     });
+            leader.reports().values().forEach(this::findStoppedCatchUps);
+        }
+
+        private void findStoppedCatchUps(ServerReport report) {
+            List<LocationRow> stopped =
+                    report.load().demand().refused().stream()
+                            .filter(copy -> !copy.first())
+                            .flatMap(copy -> tables.locations().get(copy.mirror()).stream())
+                            .toList();
+            if (stopped.isEmpty()) {
+                return;
+            }
+            Set<DeviceId> missing = new Availability(tables, leader.cutOff()).missing();
+            for (LocationRow at : stopped) {
+                ExtentRow row = tables.extents().get(at.extent()).orElseThrow();
+                boolean awaited = Availability.writesWait(tables, row, missing);
+                if (!row.inSync().contains(at.mirror())
+                        && Availability.copies(tables, row, missing) > 0
+                        && report.devices().stream()
+                                .anyMatch(space ->
+                                        space.device().equals(at.device())
+                                                && isUsedUp(space, awaited))) {
+                    cannotCatchUp.add(at.mirror());
+                }
+            }
+        }
+
+        /** A mirror for which writes wait may use the headroom, which is faster than a new copy. */
+        private static boolean isUsedUp(ServerReport.DeviceSpace space, boolean awaited) {
+            return space.freeBytes()
+                    < (awaited
+                            ? 2 * SpaceLimits.FULL_BYTES
+                            : new SpaceLimits(space.usableBytes()).startBytes());
+        }
+
+        /**
+         * Whether a returning mirror's device has no room for the writes that the mirror has
+         * missed.
+         */
+        boolean cannotCatchUp(MirrorId mirror) {
+            return cannotCatchUp.contains(mirror);
         }
 
         /** Whether a new mirror cannot be completed, because its device has refused more data. */

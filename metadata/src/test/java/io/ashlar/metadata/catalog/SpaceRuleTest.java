@@ -290,6 +290,66 @@ class SpaceRuleTest {
         assertEquals(2, onServer3().size());
     }
 
+    /** Server 2 returns, and its device refuses the catch-up of the returned mirror. */
+    private MirrorId returnWithoutSpace() {
+        cluster.copying = false;
+        cluster.foreign.put(device(20), 3350 * MIB);
+        ExtentId extent = db.extents().getFirst();
+        MirrorId stale = cluster.mirrorOn(extent, 20);
+        cluster.change(
+                new Command.RemoveMember(
+                        extent,
+                        cluster.tables.volumes().get(db.id()).orElseThrow().lease().epoch(),
+                        cluster.row(extent).setVersion(),
+                        stale));
+        report(2, new SpaceDemand(List.of(), List.of(new SpaceDemand.RefusedCopy(stale, false))));
+        cluster.run(2);
+        return stale;
+    }
+
+    @Test
+    void aReturningMirrorWithoutSpaceIsReplacedOnADeviceWithRoom() {
+        returnWithoutSpace();
+        ExtentId extent = db.extents().getFirst();
+        assertEquals(List.of(), grants(2).awaited());
+        assertEquals(Set.of(device(10), device(20), device(30)), cluster.devicesOf(extent));
+
+        cluster.change(
+                new Command.AddMember(
+                        extent,
+                        cluster.tables.volumes().get(db.id()).orElseThrow().lease().epoch(),
+                        cluster.row(extent).setVersion(),
+                        cluster.mirrorOn(extent, 30)));
+        cluster.run(2);
+        assertEquals(Set.of(device(10), device(30)), cluster.devicesOf(extent));
+    }
+
+    @Test
+    void aReturningMirrorWaitsIfNoDeviceHasRoom() {
+        cluster.foreign.put(device(30), 850 * MIB);
+        returnWithoutSpace();
+
+        assertEquals(List.of(), cluster.row(db.extents().getFirst()).retiring());
+        assertProblem(Problem.WAITS_FOR_SPACE, "the resync of volume 'db' waits for space");
+    }
+
+    @Test
+    void aReturningMirrorForWhichWritesWaitGetsTheHeadroomBeforeItIsReplaced() {
+        assertInstanceOf(
+                Answer.Volume.class,
+                cluster.catalog.submit(
+                        new Command.ConfigureVolume(
+                                db.id(), db.policy(), db.policy().withMinCopies(2))));
+        MirrorId stale = returnWithoutSpace();
+        assertTrue(grants(2).awaited().contains(stale));
+        assertEquals(List.of(), grants(1).awaited());
+        assertEquals(List.of(), onServer3());
+
+        cluster.foreign.put(device(20), 3600 * MIB);
+        cluster.run(4);
+        assertEquals(List.of(db.extents().getFirst()), onServer3());
+    }
+
     @Test
     void aShortageNamesTheDeviceAndCountsTheCopiesInFlight() {
         VolumeRow clone = volumeOnServer3("clone");

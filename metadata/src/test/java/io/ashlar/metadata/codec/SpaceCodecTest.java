@@ -56,7 +56,11 @@ class SpaceCodecTest {
                 new MirrorReservation(new DeviceId(new UUID(1, 2)), new MirrorId(3), 5, 4);
         Reply reply =
                 new Reply.Answered(
-                        new Answer.Space(List.of(reservation), Map.of(new VolumeId(6), 7L)));
+                        new Answer.Space(
+                                List.of(reservation),
+                                Map.of(new VolumeId(6), 7L),
+                                List.of(),
+                                false));
         String golden =
                 "0a25b20e22"
                         + "0a1a0a12090100000000000000110200000000000000100318052004"
@@ -76,5 +80,16 @@ class SpaceCodecTest {
         assertEquals(golden, HEX.formatHex(ReportCodec.encode(report).toByteArray()));
         assertEquals(
                 report, ReportCodec.decode(Requests.ServerReport.parseFrom(HEX.parseHex(golden))));
+    }
+
+    @Test
+    void theAwaitedMirrorsKeepTheirBytes() {
+        Reply reply =
+                new Reply.Answered(
+                        new Answer.Space(List.of(), Map.of(), List.of(new MirrorId(3)), true));
+        String golden = "0a08b20e05" + "1a0103" + "2001";
+
+        assertEquals(golden, HEX.formatHex(ReplyCodec.toBytes(reply)));
+        assertEquals(reply, ReplyCodec.fromBytes(ByteBuffer.wrap(HEX.parseHex(golden))));
     }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.server.control;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.lease.FlattenRequests;
 import io.ashlar.dataplane.store.log.LogStore;
@@ -9,12 +10,15 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.SpaceDemand;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 
 /**
  * Tells the metadata leader which background work on this server needs space, and applies what the
- * leader has granted: the reservations of rewrites go to the devices, and the permissions to the
- * flattens. While the leader cannot be reached, its last answer stays in force.
+ * leader has granted: the reservations of rewrites and the exemptions of resyncs go to the devices,
+ * and the permissions to the flattens. While the leader cannot be reached, its last answer stays in
+ * force.
  */
 public final class SpaceGrants {
 
@@ -24,7 +28,7 @@ public final class SpaceGrants {
     private final FlattenRequests flattens;
     private final BooleanSupplier called;
 
-    /** Whether the devices have reservations, or may have to get some. */
+    /** Whether the devices have reservations or exemptions, or may have to get some. */
     private volatile boolean reserving = true;
 
     /**
@@ -57,7 +61,10 @@ public final class SpaceGrants {
 
     /** Whether {@link #poll} may learn anything. Thread-safe. */
     public boolean due() {
-        return reserving || flattens.any() || called.getAsBoolean();
+        return reserving
+                || flattens.any()
+                || called.getAsBoolean()
+                || devices.stream().anyMatch(device -> !device.refusedCopies().isEmpty());
     }
 
     /** Asks the leader, if that is due. Called by one thread. */
@@ -73,11 +80,24 @@ public final class SpaceGrants {
                                 .filter(each -> each.device().equals(device.device()))
                                 .toList());
             }
-            reserving = !space.reservations().isEmpty();
+            exempt(space.limitsCatchUp() ? Set.copyOf(space.awaited()) : refused());
+            reserving = !space.reservations().isEmpty() || !space.awaited().isEmpty();
             flattens.grant(space.flattens());
         } else if (answer instanceof Answer.Rejected no && no.code() == ErrorCode.WRONG_VERSION) {
             reserving = false;
+            exempt(refused());
             flattens.unmanaged();
         }
+    }
+
+    private void exempt(Set<MirrorId> mirrors) {
+        devices.forEach(device -> device.exempt(mirrors::contains));
+    }
+
+    /** A leader of an earlier release does not say for which of these mirrors writes wait. */
+    private Set<MirrorId> refused() {
+        return demand().refused().stream()
+                .map(SpaceDemand.RefusedCopy::mirror)
+                .collect(Collectors.toSet());
     }
 }

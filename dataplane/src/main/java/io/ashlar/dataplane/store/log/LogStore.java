@@ -127,6 +127,12 @@ public final class LogStore implements DeviceStore {
         return thread.core().failure().isEmpty() && thread.core().compressor().catchingUp();
     }
 
+    /** Selects the returning mirrors that may use the clients' headroom. Thread-safe. */
+    @Internal
+    public void exempt(Predicate<MirrorId> awaited) {
+        thread.core().admission().exempt(awaited);
+    }
+
     /** Returns the mirrors whose resync waits for space. Thread-safe. */
     public List<SpaceDemand.RefusedCopy> refusedCopies() {
         return thread.core().admission().refusedCopies();

@@ -166,23 +166,36 @@ final class SpaceAdmissionTest {
     }
 
     @Test
-    void aReturningMirrorMayUseTheHeadroom() {
+    void aReturningMirrorMayUseTheHeadroomOnlyWhileWritesWaitForIt() {
         writeUpTo(M1, 12 * MIB);
         assertTrue(write(M2));
         startResync();
+        assertNear(limits().headroomBytes() + BYTES, copyUntilRefused());
+
+        device.admission().exempt(M2::equals);
 
         assertTrue(copyUntilRefused() < BYTES);
         assertEquals(List.of(new RefusedCopy(M2, false)), device.admission().refusedCopies());
     }
 
     @Test
-    void aReturningMirrorCatchesUpOnANearlyFullDeviceWithSnapshots() {
+    void anAwaitedMirrorCatchesUpOnANearlyFullDeviceWithSnapshots() {
+        device.admission().exempt(M2::equals);
         writeUpTo(M1, 12 * MIB);
         assertTrue(change(M1, new Change.Snapshot(new SnapshotId(1))));
         assertTrue(write(M2));
         startResync();
 
         assertTrue(copyUntilRefused() < BYTES);
+    }
+
+    @Test
+    void aMirrorThatMissedLittleReturnsToADeviceThatClientsHaveNearlyFilled() {
+        assertTrue(write(M2));
+        writeUpTo(M1, device.roomBytes() - limits().headroomBytes() * 3 / 4);
+        startResync();
+
+        assertTrue(copy(1));
     }
 
     @Test

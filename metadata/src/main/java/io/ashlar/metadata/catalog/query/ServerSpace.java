@@ -1,8 +1,12 @@
 package io.ashlar.metadata.catalog.query;
 
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.RewriteRule;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
@@ -18,9 +22,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Tells servers what space to keep for rewrites, and which of their flattens may copy. */
+/**
+ * Tells servers what space to keep for rewrites, and which of their flattens and resyncs may copy.
+ */
 public final class ServerSpace {
+
+    /** The most unsettled extents to read, besides those whose copy a device has refused. */
+    private static final int MAX_UNSETTLED = 256;
 
     private ServerSpace() {}
 
@@ -53,7 +63,37 @@ public final class ServerSpace {
             granted.putAll(SpaceRule.of(tables, leader).grantedFlattens());
             granted.keySet().retainAll(asking);
         }
-        return new Answer.Space(reservations, granted);
+        return new Answer.Space(reservations, granted, awaited(tables, leader, server), true);
+    }
+
+    /** Returns the server's out-of-sync mirrors for which writes wait. */
+    private static List<MirrorId> awaited(TablesView tables, LeaderView leader, ServerId server) {
+        Set<DeviceId> missing = new Availability(tables, leader.cutOff()).missing();
+        Stream<ExtentId> refused =
+                leader
+                        .reports()
+                        .getOrDefault(server, ServerReport.NONE)
+                        .load()
+                        .demand()
+                        .refused()
+                        .stream()
+                        .flatMap(copy -> tables.locations().get(copy.mirror()).stream())
+                        .map(LocationRow::extent);
+        Stream<ExtentId> unsettled =
+                tables
+                        .unsettled()
+                        .page(new ExtentId(1), new ExtentId(Long.MAX_VALUE), MAX_UNSETTLED)
+                        .stream()
+                        .map(Map.Entry::getKey);
+        return Stream.concat(refused, unsettled)
+                .distinct()
+                .map(id -> tables.extents().get(id).orElseThrow())
+                .filter(row -> Availability.writesWait(tables, row, missing))
+                .flatMap(row ->
+                        row.mirrors().stream().filter(mirror -> !row.current().contains(mirror)))
+                .filter(mirror ->
+                        tables.locations().get(mirror).orElseThrow().server().equals(server))
+                .toList();
     }
 
     /** Returns the servers that must keep space for a rewrite. */

@@ -9,6 +9,7 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
+import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.table.TablesView;
 import java.util.HashSet;
 import java.util.Set;
@@ -72,6 +73,15 @@ public final class Availability {
                         .filter(mirror ->
                                 !missing.contains(
                                         tables.locations().get(mirror).orElseThrow().device())));
+    }
+
+    /** Whether writes to an extent wait until another of its mirrors is in sync. */
+    public static boolean writesWait(TablesView tables, ExtentRow extent, Set<DeviceId> missing) {
+        VolumePolicy policy = tables.volumes().get(extent.volume()).orElseThrow().policy();
+        int copies = copies(tables, extent, missing);
+        // An unreachable member cannot leave a set that has the minimum size.
+        return copies < policy.minCopies()
+                || copies < Math.min(policy.minInSync(), extent.inSync().size());
     }
 
     /** Returns the devices whose mirrors are unreachable. */

@@ -12,14 +12,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /**
- * Stops a resync before it takes the space that clients need ({@link SpaceLimits}). The first copy
- * of a mirror stops at the headroom. A returning mirror may use all free space, as the clients'
- * writes that it has missed would have: writes may be waiting for it. Runs on the device thread,
- * except for {@link #refused()}.
+ * Stops a resync at the headroom that clients need ({@link SpaceLimits}). Only a returning mirror
+ * for which writes wait may use all free space. If clients have already entered the headroom,
+ * returning mirrors share a small allowance, so that a restart does not leave the volumes of a full
+ * cluster degraded. Runs on the device thread, except where noted.
  */
 final class CopyAdmission {
+
+    /** The allowance is the headroom divided by this, but at least two copied pages. */
+    private static final int ALLOWANCE_DIVISOR = 8;
+
+    /** The block maps of a copy's last page can reach this far into the headroom. */
+    private static final long OVERSHOOT_BYTES = 64 << 10;
 
     private final Device device;
 
@@ -28,8 +35,18 @@ final class CopyAdmission {
 
     private final Map<MirrorId, RefusedCopy> refused = new ConcurrentHashMap<>();
 
+    private volatile Predicate<MirrorId> awaited = _ -> false;
+
+    /** What copies have added since the device last had its headroom. */
+    private long borrowedBytes;
+
     CopyAdmission(Device device) {
         this.device = device;
+    }
+
+    /** Replaces the test for the mirrors that writes wait for. Thread-safe. */
+    void exempt(Predicate<MirrorId> mirrors) {
+        awaited = mirrors;
     }
 
     /** Called before the start of a resync is appended. */
@@ -52,10 +69,16 @@ final class CopyAdmission {
         }
         SpaceLimits limits = new SpaceLimits(device.segments.liveBytes() + availableBytes);
         long left = unreservedBytes - liveBytesAdded;
-        if (isFirstCopy(mirror)) {
-            return left >= limits.headroomBytes();
+        long headroom = limits.headroomBytes();
+        if (unreservedBytes >= headroom) {
+            borrowedBytes = 0;
         }
-        return left >= 0;
+        long allowance = Math.max(2 * SpaceLimits.FULL_BYTES, headroom / ALLOWANCE_DIVISOR);
+        boolean exempt =
+                awaited.test(mirror.row.id())
+                        || (unreservedBytes < headroom - OVERSHOOT_BYTES
+                                && borrowedBytes + liveBytesAdded <= allowance);
+        return left >= (exempt && !isFirstCopy(mirror) ? 0 : headroom);
     }
 
     private boolean isFirstCopy(MirrorState mirror) {
@@ -76,10 +99,11 @@ final class CopyAdmission {
     /**
      * Records that a record was appended.
      *
-     * @param copiedData whether it is a copied page that added live data
+     * @param copiedBytes the live data that it added, if it is a copied page
      */
-    void appended(MirrorState mirror, boolean copiedData) {
-        if (!refused.isEmpty() && (copiedData || mirror.stale.isEmpty())) {
+    void appended(MirrorState mirror, long copiedBytes) {
+        borrowedBytes += copiedBytes;
+        if (!refused.isEmpty() && (copiedBytes > 0 || mirror.stale.isEmpty())) {
             refused.remove(mirror.row.id());
         }
     }

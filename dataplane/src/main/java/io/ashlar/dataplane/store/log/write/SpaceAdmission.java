@@ -7,6 +7,7 @@ import io.ashlar.dataplane.store.log.state.MirrorState;
 import io.ashlar.metadata.model.MirrorReservation;
 import io.ashlar.metadata.model.SpaceDemand.RefusedCopy;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Decides which mirror may use a device's free space. It adds the reservations of rewrites and the
@@ -49,6 +50,11 @@ public final class SpaceAdmission {
         return copies.refused();
     }
 
+    /** Selects the returning mirrors that may use the clients' headroom. Thread-safe. */
+    public void exempt(Predicate<MirrorId> awaited) {
+        copies.exempt(awaited);
+    }
+
     /** Replaces the reservations of rewrites. */
     public void reserve(List<MirrorReservation> reservations) {
         reserved.replace(reservations);
@@ -84,7 +90,7 @@ public final class SpaceAdmission {
         if (type == RecordType.WRITE || type == RecordType.ZERO) {
             reserved.grew(mirror.row.id(), grownBytes);
         }
-        copies.appended(mirror, type == RecordType.COPY && grownBytes > 0);
+        copies.appended(mirror, type == RecordType.COPY ? grownBytes : 0);
     }
 
     /** Called when a record is refused for lack of space. */
