@@ -139,7 +139,8 @@ final class DeviceCore {
         this.shrinker =
                 new LogShrinker(
                         device, tail, space, reservation, durability, housekeeping.compaction());
-        this.compressor = new Compressor(device, tail, space, appender, durability, ioTasks);
+        this.compressor =
+                new Compressor(device, tail, space, admission, appender, durability, ioTasks);
         this.reads = new Reads(device, tail, ioTasks);
         this.tailReads = new TailReads(device);
         this.mapMisses = new MapMissQueue(device, ioTasks, this::process);

@@ -255,6 +255,18 @@ final class SpaceAdmissionTest {
     }
 
     @Test
+    void replacedDataStaysReservedBeforeTheRewriteReportsItsDiscard() {
+        writeUpTo(M2, 8 * MIB);
+        reserve(8 * MIB, 0);
+        long others = room(M1);
+
+        discardAll(M2);
+        reserve(8 * MIB, 0);
+
+        assertNear(others, room(M1));
+    }
+
+    @Test
     void reservationsBeyondTheFreeSpaceDoNotBlockEachOther() {
         device.admission()
                 .reserve(List.of(reservation(M1, 100 * MIB, 100 * MIB), reservation(M2, MIB, MIB)));

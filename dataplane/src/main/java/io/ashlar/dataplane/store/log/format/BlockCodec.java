@@ -55,17 +55,9 @@ public final class BlockCodec {
      */
     public static byte[] encode(byte[] source, int from, int checksum) {
         byte[] plain = Arrays.copyOfRange(source, from, from + Blocks.SIZE);
-        ZstdCompressCtx zstd =
-                Objects.requireNonNullElseGet(
-                        COMPRESSORS.poll(), () -> new ZstdCompressCtx().setLevel(LEVEL));
-        byte[] frame;
-        try {
-            frame = zstd.compress(plain);
-        } finally {
-            COMPRESSORS.add(zstd);
-        }
-        int length = Math.ceilDiv(FRAME_AT + frame.length, UNIT) * UNIT;
-        if (length > MAX_COMPRESSED) {
+        byte[] frame = compress(plain);
+        int length = storedLength(frame);
+        if (length == Blocks.SIZE) {
             return plain;
         }
         byte[] stored = new byte[length];
@@ -75,6 +67,27 @@ public final class BlockCodec {
         return decode(stored, 0, length, checksum, again, 0) && Arrays.equals(again, plain)
                 ? stored
                 : plain;
+    }
+
+    /** Returns the length of a block's stored form. */
+    public static int encodedLength(byte[] plain) {
+        return storedLength(compress(plain));
+    }
+
+    private static byte[] compress(byte[] plain) {
+        ZstdCompressCtx zstd =
+                Objects.requireNonNullElseGet(
+                        COMPRESSORS.poll(), () -> new ZstdCompressCtx().setLevel(LEVEL));
+        try {
+            return zstd.compress(plain);
+        } finally {
+            COMPRESSORS.add(zstd);
+        }
+    }
+
+    private static int storedLength(byte[] frame) {
+        int length = Math.ceilDiv(FRAME_AT + frame.length, UNIT) * UNIT;
+        return length > MAX_COMPRESSED ? Blocks.SIZE : length;
     }
 
     /**

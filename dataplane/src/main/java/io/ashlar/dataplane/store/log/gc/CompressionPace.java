@@ -21,6 +21,12 @@ final class CompressionPace {
 
     static final long MAX_BACKLOG_BYTES = 1 << 20;
 
+    /**
+     * A write waits for the rewriting of at most this multiple of its size. Compression therefore
+     * gets through a whole device of data that does not compress while the fill grows by about 6 %.
+     */
+    static final int MAX_WORK_FACTOR = 16;
+
     private int idleSeconds;
     private long writtenBytes;
     private long allowedBytes;
@@ -58,14 +64,14 @@ final class CompressionPace {
     }
 
     /**
-     * Counts a rewritten page. Only its saving makes up for new data, but nothing waits for data
-     * that does not compress.
+     * Counts a rewritten page. Its saving makes up for new data. A page that saves nothing makes up
+     * for little, because the pages after it may still compress.
      */
     void compressed(long plainBytes, long storedBytes) {
         long saved = plainBytes - storedBytes;
         allowedBytes -= plainBytes;
         copiedBytes = Math.max(0, copiedBytes - plainBytes);
-        backlogBytes = saved < plainBytes / 8 ? 0 : Math.max(0, backlogBytes - saved);
+        backlogBytes = Math.max(0, backlogBytes - Math.max(saved, plainBytes / MAX_WORK_FACTOR));
     }
 
     /** Called when no plain page is left. */

@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.store.log.gc;
 
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.journal.CompressionSample;
 import io.ashlar.dataplane.store.log.format.DeviceTable;
 import io.ashlar.dataplane.store.log.format.LogRecord;
 import io.ashlar.dataplane.store.log.format.RecordType;
@@ -12,6 +13,7 @@ import io.ashlar.dataplane.store.log.task.IoTaskRunner;
 import io.ashlar.dataplane.store.log.write.Appender;
 import io.ashlar.dataplane.store.log.write.Durability;
 import io.ashlar.dataplane.store.log.write.LogTail;
+import io.ashlar.dataplane.store.log.write.SpaceAdmission;
 import io.ashlar.dataplane.store.log.write.SpacePolicy;
 import java.io.IOException;
 import java.util.LinkedHashSet;
@@ -31,12 +33,6 @@ import org.slf4j.LoggerFactory;
 public final class Compressor {
     private static final Logger LOG = LoggerFactory.getLogger(Compressor.class);
 
-    /**
-     * A page with fewer plain blocks waits for more. Short records would cost the cleaner more map
-     * updates than they save space.
-     */
-    public static final int MIN_BLOCKS = 16;
-
     /** The work that examining a page counts as. */
     private static final int EXAMINE_BYTES = 8 << 10;
 
@@ -46,6 +42,7 @@ public final class Compressor {
     private final Device device;
     private final LogTail tail;
     private final SpacePolicy space;
+    private final SpaceAdmission admission;
     private final Appender appender;
     private final Durability durability;
     private final IoTaskRunner ioTasks;
@@ -69,12 +66,14 @@ public final class Compressor {
             Device device,
             LogTail tail,
             SpacePolicy space,
+            SpaceAdmission admission,
             Appender appender,
             Durability durability,
             IoTaskRunner ioTasks) {
         this.device = device;
         this.tail = tail;
         this.space = space;
+        this.admission = admission;
         this.appender = appender;
         this.durability = durability;
         this.ioTasks = ioTasks;
@@ -129,7 +128,7 @@ public final class Compressor {
         pace.written(bytes);
         // The start of a resync asks too, so that the answer is there when its data arrives.
         if (isWanted(mirror) && bytes > 0) {
-            pace.arrived(bytes, copy, space.fill());
+            pace.arrived(bytes, copy, admission.fill());
             if (pace.throttles()) {
                 beginPass();
             }
@@ -143,7 +142,7 @@ public final class Compressor {
 
     /** Returns whether new data for this mirror must wait until compression has advanced. */
     public boolean throttles(MirrorState mirror) {
-        return pace.throttles() && (awaitsRead() || busy()) && isWanted(mirror);
+        return pace.throttles() && (task != null || awaitsMaps || busy()) && isWanted(mirror);
     }
 
     /** Returns whether a read is in flight. */
@@ -169,7 +168,7 @@ public final class Compressor {
                         && !stopped
                         && !awaitsMaps
                         && pausedSeconds == 0
-                        && pace.mayWork(space.fill());
+                        && pace.mayWork(admission.fill());
     }
 
     /**
@@ -215,7 +214,7 @@ public final class Compressor {
         nextPage++;
         pace.worked(EXAMINE_BYTES);
         List<PlainPages.Version> versions = mirror.plain.take(page);
-        if (versions.size() >= MIN_BLOCKS) {
+        if (versions.size() >= CompressionSample.MIN_PAGE_BLOCKS) {
             tail.flush();
             task = new PageCompression(device, mirror, page, versions);
             ioTasks.background(task);
@@ -241,7 +240,9 @@ public final class Compressor {
                     ended.error().get());
             pausedSeconds = RETRY_SECONDS;
         } else if (fits && space.admits(RecordType.COPY, 0)) {
+            long liveBefore = device.segments.liveBytes();
             long stored = ended.append(tail, appender);
+            admission.compressed(ended.mirror(), liveBefore - device.segments.liveBytes());
             pace.compressed(ended.plainBytes(), stored);
             gained |= stored < ended.plainBytes();
             return stored;

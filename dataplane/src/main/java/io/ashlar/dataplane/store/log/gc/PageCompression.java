@@ -2,6 +2,7 @@ package io.ashlar.dataplane.store.log.gc;
 
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.error.Reason;
+import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.log.format.BlockCodec;
 import io.ashlar.dataplane.store.log.format.BlockEntry;
@@ -87,6 +88,10 @@ final class PageCompression implements IoTask {
     @Override
     public boolean isReadOnly() {
         return true;
+    }
+
+    MirrorId mirror() {
+        return mirror.row.id();
     }
 
     boolean ended() {

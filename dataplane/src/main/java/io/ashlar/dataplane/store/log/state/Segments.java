@@ -202,7 +202,7 @@ public final class Segments {
     }
 
     /** Returns the space that a block with this encoded length saves. */
-    static int saving(int encodedBytes) {
+    public static int saving(int encodedBytes) {
         return encodedBytes == 0
                 ? 0
                 : Blocks.SIZE

@@ -13,9 +13,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * that much less free space, so their coordinators refuse writes before numbering them. As on a
  * full device, the writes that were already in flight may use the margin ({@link SpacePolicy}).
  *
- * <p>A reservation shrinks as its mirror grows, and grows as the mirror frees blocks, without
- * waiting for the metadata group. It is not stored; a server asks for it again after a restart.
- * Runs on the device thread, except for {@link #room}.
+ * <p>A reservation shrinks as its mirror grows, and grows as its blocks are freed or compressed,
+ * without waiting for the metadata group. It is not stored; a server asks for it again after a
+ * restart. Runs on the device thread, except for {@link #room}.
  */
 final class ReservedSpace {
 
@@ -26,8 +26,25 @@ final class ReservedSpace {
      * The state of one reservation.
      *
      * @param leftBytes how much more the mirror may grow; negative if it has grown beyond that
+     * @param reportedBytes the remainder that the rewrite reported last
      */
-    private record Held(long totalBytes, long leftBytes) {
+    private record Held(long totalBytes, long leftBytes, long reportedBytes) {
+
+        /** Only progress lowers a reservation: any other report may predate freed blocks. */
+        Held updated(Held report) {
+            if (totalBytes != report.totalBytes) {
+                return report;
+            }
+            long left =
+                    report.reportedBytes < reportedBytes
+                            ? Math.min(leftBytes, report.leftBytes)
+                            : leftBytes;
+            return new Held(totalBytes, left, report.reportedBytes);
+        }
+
+        Held grown(long bytes) {
+            return new Held(totalBytes, Math.min(totalBytes, leftBytes - bytes), reportedBytes);
+        }
 
         long kept() {
             return leftBytes <= 0 ? 0 : leftBytes + leftBytes / MAP_DIVISOR;
@@ -52,15 +69,15 @@ final class ReservedSpace {
             listed.add(next.mirror());
             held.merge(
                     next.mirror(),
-                    new Held(next.totalBytes(), next.remainingBytes()),
-                    (before, now) ->
-                            before.totalBytes() == now.totalBytes()
-                                            && before.leftBytes() < now.leftBytes()
-                                    ? before
-                                    : now);
+                    new Held(next.totalBytes(), next.remainingBytes(), next.remainingBytes()),
+                    Held::updated);
         }
         held.keySet().retainAll(listed);
         keptBytes = held.values().stream().mapToLong(Held::kept).sum();
+    }
+
+    long keptBytes() {
+        return keptBytes;
     }
 
     /** Returns the free space that is left to mirrors without a reservation. */
@@ -108,7 +125,7 @@ final class ReservedSpace {
     void grew(MirrorId mirror, long bytes) {
         Held before = held.get(mirror);
         if (before != null) {
-            Held after = new Held(before.totalBytes(), before.leftBytes() - bytes);
+            Held after = before.grown(bytes);
             held.put(mirror, after);
             long total = keptBytes + after.kept() - before.kept();
             keptBytes = total;

@@ -93,6 +93,16 @@ public final class SpaceAdmission {
         copies.appended(mirror, type == RecordType.COPY ? grownBytes : 0);
     }
 
+    /** Returns to a mirror's reservation what compression has saved of its data. */
+    public void compressed(MirrorId mirror, long savedBytes) {
+        reserved.grew(mirror, -savedBytes);
+    }
+
+    /** Returns the share of the space for block data that is used or reserved, from 0 to 1. */
+    public double fill() {
+        return policy.fill(reserved.keptBytes());
+    }
+
     /** Called when a record is refused for lack of space. */
     public void refused(MirrorState mirror, RecordType type) {
         if (type == RecordType.COPY) {

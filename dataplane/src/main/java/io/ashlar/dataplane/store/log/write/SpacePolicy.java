@@ -261,10 +261,11 @@ public final class SpacePolicy {
         return stuck() || !hasHeadroom ? 0 : Math.max(0, admittedBytes());
     }
 
-    /** Returns the used share of the space for block data, from 0 to 1. */
-    public double fill() {
+    /** Returns the share of the space for block data that is used or reserved, from 0 to 1. */
+    double fill(long reservedBytes) {
         long live = segments.liveBytes();
-        return live / Math.max(1.0, (double) (live + availableBytes()));
+        return Math.min(
+                1, (live + reservedBytes) / Math.max(1.0, (double) (live + availableBytes())));
     }
 
     /**

@@ -23,6 +23,16 @@ class CompressionPaceTest {
     }
 
     @Test
+    void aWriteWaitsForABoundedAmountOfDataThatDoesNotCompress() {
+        pace.arrived(1 << 20, false, 0.86);
+        for (int page = 0; page < 16; page++) {
+            assertTrue(pace.throttles());
+            pace.compressed(1 << 20, 1 << 20);
+        }
+        assertFalse(pace.throttles());
+    }
+
+    @Test
     void asMuchAsWasCopiedIsCompressedAtFullSpeed() {
         pace.arrived(1 << 30, true, 0.5);
         assertFalse(pace.throttles());
