@@ -2,6 +2,8 @@ package io.ashlar.dataplane.coordinator;
 
 import io.ashlar.common.api.Internal;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.ToIntFunction;
 
 /** Asks the metadata leader for the space of one flatten. Used on the volume's loop. */
 @Internal
@@ -36,7 +38,15 @@ public interface FlattenPermit {
                 public void release() {}
             };
 
-    /** States what is left to copy into each extent, and returns the latest verdict at once. */
+    /** Returns the function for the space of a block, while the volume is compressed. */
+    default Optional<ToIntFunction<byte[]>> storedSize() {
+        return Optional.empty();
+    }
+
+    /**
+     * States the space that the copy still needs in each extent, and returns the latest verdict at
+     * once.
+     */
     Verdict ask(List<Long> bytesByExtent);
 
     /** Withdraws the request, if there is one. */

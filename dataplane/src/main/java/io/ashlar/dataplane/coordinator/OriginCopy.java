@@ -3,18 +3,24 @@ package io.ashlar.dataplane.coordinator;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.coordinator.FlattenPermit.Verdict;
+import io.ashlar.dataplane.journal.CompressionSample;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.Reply;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.ToIntFunction;
 
 /**
  * Flattens a clone by copying the blocks that it inherits from its origin snapshot into its own
- * mirrors. A first pass counts the blocks, to ask for their space. A second pass copies them while
- * the space is granted. Runs on the volume's loop.
+ * mirrors. A first pass counts the blocks, to ask for their space. A compressed clone estimates it
+ * from a sample of them. A second pass copies them while the space is granted. Runs on the volume's
+ * loop.
  */
 public final class OriginCopy {
 
@@ -81,6 +87,8 @@ public final class OriginCopy {
 
     /** The sum of {@link #leftIn}. */
     private long left;
+
+    private CompressionSample sample = new CompressionSample();
 
     private Verdict verdict = new Verdict.Waiting();
 
@@ -172,7 +180,7 @@ public final class OriginCopy {
             next = at < 0 ? foundTo : foundFrom + at;
         }
         if (next < foundTo) {
-            return copyPage();
+            return measureSample() || copyPage();
         }
         if (next < blocks) {
             survey();
@@ -201,6 +209,7 @@ public final class OriginCopy {
         counted = false;
         left = 0;
         Arrays.fill(leftIn, 0);
+        sample = new CompressionSample();
         begin();
     }
 
@@ -223,9 +232,53 @@ public final class OriginCopy {
                         foundTo = next + count;
                     } else {
                         count(next, data, 1);
+                        data.stream().forEach(block -> sample.add(next + block, 1));
                         next += count;
                     }
                 }));
+    }
+
+    /** Reads the next block of the sample, and returns whether there was one to read. */
+    private boolean measureSample() {
+        Optional<ToIntFunction<byte[]>> size = permit.storedSize();
+        List<Long> wanted = size.isEmpty() ? List.of() : sample.unmeasured(1);
+        if (wanted.isEmpty()) {
+            return false;
+        }
+        long block = wanted.getFirst();
+        Next<Integer> measured = new Next<>(bytes -> sample.measured(block, bytes));
+        inFlight = true;
+        volume.read(
+                block << Blocks.SHIFT,
+                Blocks.SIZE,
+                new Reply<>() {
+                    @Override
+                    public void done(byte[] data) {
+                        measured.done(size.orElseThrow().applyAsInt(data));
+                    }
+
+                    @Override
+                    public void failed(ErrorCode code, String message) {
+                        measured.done(Blocks.SIZE); // the copy reports or retries the block
+                    }
+                });
+        return true;
+    }
+
+    /** Returns the space that the rest of the copy needs in each extent. */
+    private List<Long> neededBytes() {
+        boolean compressed = permit.storedSize().isPresent();
+        Layout layout = volume.layout();
+        List<Long> needed = new ArrayList<>();
+        for (int i = 0; i < leftIn.length; i++) {
+            long plain = Math.max(0, leftIn[i]) << Blocks.SHIFT;
+            needed.add(
+                    compressed
+                            ? sample.storedBytes(
+                                    plain, Math.max(next, layout.firstOf(i)), layout.firstOf(i + 1))
+                            : plain);
+        }
+        return List.copyOf(needed);
     }
 
     private boolean copyPage() {
@@ -269,11 +322,7 @@ public final class OriginCopy {
         long now = clock.getAsLong();
         if (now - asksAt >= 0) {
             asksAt = now + ASK_INTERVAL;
-            verdict =
-                    permit.ask(
-                            Arrays.stream(leftIn)
-                                    .mapToObj(n -> Math.max(0, n) << Blocks.SHIFT)
-                                    .toList());
+            verdict = permit.ask(neededBytes());
         }
         // Read while waiting too, because the mirrors of an unused extent stop reporting it.
         long free = volume.freeBytes(volume.layout().indexOf(next));

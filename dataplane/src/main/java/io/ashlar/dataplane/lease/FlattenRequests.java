@@ -9,6 +9,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 
 /**
  * Holds the requests for space of the flattens that this server coordinates, and the metadata
@@ -19,6 +23,13 @@ public final class FlattenRequests {
 
     private final Map<VolumeId, Permit> asking = new HashMap<>();
     private boolean managed;
+    private volatile Function<VolumeId, Optional<ToIntFunction<byte[]>>> storedSizes =
+            _ -> Optional.empty();
+
+    /** Makes the flattens of compressed volumes ask for the space after compression. */
+    public void measure(Predicate<VolumeId> compressed, ToIntFunction<byte[]> storedSize) {
+        storedSizes = volume -> Optional.of(storedSize).filter(_ -> compressed.test(volume));
+    }
 
     /** Makes flattens wait for {@link #grant}. Without this call, they are not managed. */
     public synchronized void manage() {
@@ -93,6 +104,11 @@ public final class FlattenRequests {
 
         boolean granted() {
             return verdict instanceof Verdict.Granted;
+        }
+
+        @Override
+        public Optional<ToIntFunction<byte[]>> storedSize() {
+            return storedSizes.apply(volume);
         }
 
         @Override

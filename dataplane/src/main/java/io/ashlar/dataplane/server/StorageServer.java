@@ -71,6 +71,7 @@ import io.ashlar.dataplane.shard.Devices;
 import io.ashlar.dataplane.shard.Placements;
 import io.ashlar.dataplane.shard.Shard;
 import io.ashlar.dataplane.store.log.LogStore;
+import io.ashlar.dataplane.store.log.StoredSize;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
@@ -304,7 +305,22 @@ public final class StorageServer implements AutoCloseable {
                         devices.stores(),
                         copies.flattens(),
                         notices::work);
-        Runnable pollSpace = tasks.whileNeeded(MAINTENANCE, space::due, "space", space::poll);
+        CompressionSettings compression = new CompressionSettings(client);
+        Runnable pollCompression =
+                tasks.every(CompressionSettings.INTERVAL, "compression", compression::poll);
+        Predicate<VolumeId> compressed = compression.selector(pollCompression);
+        copies.flattens().measure(compressed, StoredSize::of);
+        Runnable pollSpace =
+                tasks.whileNeeded(
+                        MAINTENANCE,
+                        space::due,
+                        "space",
+                        () -> {
+                            space.poll();
+                            if (space.due()) {
+                                pollCompression.run(); // a reservation may rely on a new setting
+                            }
+                        });
         Supplier<ServerReport> report =
                 () ->
                         new ServerReport(
@@ -383,11 +399,7 @@ public final class StorageServer implements AutoCloseable {
                 tasks);
         tasks.every(REPORT_DEVICES, "devices", maintenance::reportFailedDevices);
         tasks.every(READ_METRICS, "metrics", () -> serverMetrics.poll(maintenance.slowDevices()));
-        CompressionSettings compression = new CompressionSettings(client);
-        Predicate<VolumeId> compressed =
-                compression.selector(
-                        tasks.every(
-                                CompressionSettings.INTERVAL, "compression", compression::poll));
+
         SizeReports sizes = new SizeReports(self, client);
         tasks.withDelay(
                 SizeReports.INTERVAL,

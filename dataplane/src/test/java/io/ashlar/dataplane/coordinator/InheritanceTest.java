@@ -16,7 +16,9 @@ import io.ashlar.dataplane.message.MirrorRequest;
 import io.ashlar.dataplane.volume.Reply;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.ToIntFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -132,6 +134,12 @@ final class InheritanceTest implements BlockSource {
     private static final class Permit implements FlattenPermit {
         Verdict verdict = new Verdict.Waiting();
         List<Long> asked = List.of();
+        Optional<ToIntFunction<byte[]>> size = Optional.empty();
+
+        @Override
+        public Optional<ToIntFunction<byte[]>> storedSize() {
+            return size;
+        }
 
         @Override
         public Verdict ask(List<Long> bytesByExtent) {
@@ -143,6 +151,26 @@ final class InheritanceTest implements BlockSource {
         public void release() {
             asked = List.of();
         }
+    }
+
+    @Test
+    void aFlattenAsksForTheCompressedSizeWhileTheCloneIsCompressed() {
+        fixture.pass(25);
+        lists(A, blocks());
+        lists(B, blocks());
+        Permit permit = new Permit();
+        CopyBudget budget = new CopyBudget(1 << 30, fixture.now());
+        OriginCopy copy =
+                new OriginCopy(
+                        fixture.bytes(), 64 * Blocks.SIZE, budget, permit, fixture::now, () -> {});
+
+        permit.size = Optional.of(block -> block[0] == INHERITED ? 1024 : Blocks.SIZE);
+        run(copy, 5);
+        assertEquals(List.of(64L * 1024), permit.asked);
+
+        permit.size = Optional.empty();
+        run(copy, 2);
+        assertEquals(List.of(64L * Blocks.SIZE), permit.asked);
     }
 
     @Test
