@@ -12,6 +12,7 @@ import io.ashlar.ops.report.CheckReport;
 import io.ashlar.ops.report.RebuildReport;
 import io.ashlar.ops.tables.Agreement;
 import io.ashlar.ops.tables.BlockSizes;
+import io.ashlar.ops.tables.CompressedVolumes;
 import io.ashlar.ops.tables.Rebuild;
 import io.ashlar.ops.tables.Survey;
 import io.ashlar.ops.tables.TableExport;
@@ -83,7 +84,11 @@ public final class TableFiles {
             Optional<Path> out) {
         Rebuild.Result result =
                 Rebuild.of(descriptions.stream().map(Survey::read).toList(), answers);
-        List<TableRow> rows = result.open() ? List.of() : blockSizes.applyTo(result.rows());
+        List<TableRow> rows =
+                result.open()
+                        ? List.of()
+                        : CompressedVolumes.in(descriptions)
+                                .applyTo(blockSizes.applyTo(result.rows()));
         boolean writes = out.isPresent() && !result.open();
         if (writes) {
             TableText.write(out.get(), TableText.Source.DEVICES, rows::forEach);

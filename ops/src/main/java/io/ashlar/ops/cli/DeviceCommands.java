@@ -32,6 +32,7 @@ import io.ashlar.ops.report.DeviceCapacityReport;
 import io.ashlar.ops.report.DeviceExportReport;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.VerifyReport;
+import io.ashlar.ops.tables.CompressedVolumes;
 import io.ashlar.ops.tables.Survey;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -194,7 +195,8 @@ final class DeviceCommands {
                 out,
                 directory
                         .map(path -> Survey.of(path, devices))
-                        .orElseGet(() -> Survey.of(server.orElseThrow(), devices)));
+                        .orElseGet(() -> Survey.of(server.orElseThrow(), devices)),
+                CompressedVolumes.on(devices));
         session.print(new DoneReport("described", out.toString()));
     }
 

@@ -72,6 +72,10 @@ public record RebuildReport(
                                 .formatted(volumes, mirrors))
                 .append(
                         "Devices do not record block sizes: volumes get 512 bytes, unless you pass --block-size NAME=4096.\n")
+                .append(
+                        "Compression is on for the volumes that have compressed blocks, if this version described the devices: check the others with 'ashlar volume show'.\n")
+                .append(
+                        "Not recovered: labels, limits, minimum copies, publications, schedules, replication, tokens and cluster settings.\n")
                 .append(end())
                 .toString();
     }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.crypt.WrappedKey;
@@ -125,16 +126,28 @@ public final class Survey {
      *     earlier versions, which ignore those records, accept the file
      * @param sha256WithLineage the checksum of the whole description; equal to {@code sha256} if
      *     there is no lineage
+     * @param compressed the ids of the {@link CompressedVolumes}, which earlier versions ignore
      */
-    private record Sealed(ServerWords words, String sha256, String sha256WithLineage) {}
+    private record Sealed(
+            ServerWords words,
+            String sha256,
+            String sha256WithLineage,
+            List<Long> compressed,
+            String sha256OfCompressed) {}
 
-    private static Sealed seal(ServerWords words) throws JacksonException {
+    private static String checksum(List<Long> ids) throws JacksonException {
+        return Sha256.hex(JSON.writeValueAsBytes(ids));
+    }
+
+    private static Sealed seal(ServerWords words, List<Long> compressed) throws JacksonException {
         JsonNode withoutLineage = JSON.valueToTree(words);
         withoutLineage.findParents("lineage").forEach(m -> ((ObjectNode) m).remove("lineage"));
         return new Sealed(
                 words,
                 Sha256.hex(JSON.writeValueAsBytes(withoutLineage)),
-                Sha256.hex(JSON.writeValueAsBytes(words)));
+                Sha256.hex(JSON.writeValueAsBytes(words)),
+                compressed,
+                checksum(compressed));
     }
 
     /**
@@ -143,8 +156,15 @@ public final class Survey {
      * @throws StorageException {@code IO} if it cannot be written
      */
     public static void write(Path file, ServerWords words) {
+        write(file, words, CompressedVolumes.NONE);
+    }
+
+    /** Writes a description that also lists the server's compressed volumes. */
+    @Internal
+    public static void write(Path file, ServerWords words, CompressedVolumes compressed) {
         try {
-            DurableFile.replace(file, JSON.writeValueAsString(seal(words)) + "\n");
+            DurableFile.replace(
+                    file, JSON.writeValueAsString(seal(words, compressed.ids())) + "\n");
         } catch (IOException e) {
             throw new StorageException(
                     ErrorCode.IO, "cannot write %s: %s".formatted(file, Reason.of(e)), e);
@@ -158,11 +178,21 @@ public final class Survey {
      *     WRONG_VERSION} if it has a later format, {@code IO} if it cannot be read
      */
     public static ServerWords read(Path file) {
+        return readSealed(file).words();
+    }
+
+    static List<Long> readCompressed(Path file) {
+        return readSealed(file).compressed();
+    }
+
+    private static Sealed readSealed(Path file) {
         try {
             JsonNode tree = JSON.readValue(Files.readAllBytes(file), JsonNode.class);
-            // Earlier versions write neither lineages nor their checksum.
+            // Earlier versions write no lineages, compressed volumes or their checksums.
             if (tree instanceof ObjectNode root) {
                 root.putIfAbsent("sha256WithLineage", root.get("sha256"));
+                root.putIfAbsent("compressed", JSON.createArrayNode());
+                root.putIfAbsent("sha256OfCompressed", root.textNode(checksum(List.of())));
             }
             for (JsonNode mirror : tree.findParents("volumeName")) {
                 ((ObjectNode) mirror).putIfAbsent("lineage", JSON.createArrayNode());
@@ -175,12 +205,12 @@ public final class Survey {
                         "%s has format %s, this version reads %s"
                                 .formatted(file, words.format(), ServerWords.FORMAT));
             }
-            if (!sealed.equals(seal(words))) {
+            if (!sealed.equals(seal(words, sealed.compressed()))) {
                 throw new StorageException(
                         ErrorCode.CORRUPT,
                         file + " was changed after 'ashlar device describe' wrote it");
             }
-            return words;
+            return sealed;
         } catch (JacksonException e) {
             throw new StorageException(
                     ErrorCode.CORRUPT,

@@ -98,6 +98,17 @@ class SurveyTest {
     }
 
     @Test
+    void theCompressedVolumesAreKeptAndChecked() throws IOException {
+        Path file = directory.resolve("a.json");
+        CompressedVolumes compressed = new CompressedVolumes(List.of(1234567L));
+        Survey.write(file, WORDS, compressed);
+        assertEquals(compressed, CompressedVolumes.in(List.of(file, file)));
+        Files.writeString(file, Files.readString(file).replace("1234567", "1234568"));
+        StorageException e = assertThrows(StorageException.class, () -> Survey.read(file));
+        assertEquals(ErrorCode.CORRUPT, e.code());
+    }
+
+    @Test
     void rejectsAChangedFile() throws IOException {
         Path file = directory.resolve("a.json");
         Survey.write(file, WORDS);

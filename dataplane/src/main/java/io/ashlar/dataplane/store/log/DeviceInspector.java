@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.store.log;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Blocks;
@@ -11,11 +12,13 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.journal.Cut;
 import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.dataplane.store.file.DeviceFiles;
 import io.ashlar.dataplane.store.file.DirectoryFiles;
 import io.ashlar.dataplane.store.log.format.BlockEntry;
+import io.ashlar.dataplane.store.log.format.DeviceTable;
 import io.ashlar.dataplane.store.log.format.PageCacheIdentity;
 import io.ashlar.dataplane.store.log.format.Superblock;
 import io.ashlar.dataplane.store.log.format.TwinFile;
@@ -29,8 +32,11 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * Reads a device offline, without a cluster and without changing it. It inspects, verifies and
@@ -103,6 +109,36 @@ public final class DeviceInspector implements AutoCloseable {
         } catch (IOException e) {
             throw failed("device " + directory + " cannot be read", e);
         }
+    }
+
+    /** Returns the volumes with blocks that the device has compressed, or has tried to. */
+    @Internal
+    public Set<VolumeId> compressedVolumes() {
+        if (device.version < DeviceTable.COMPRESSION) {
+            return Set.of();
+        }
+        Set<VolumeId> found = new HashSet<>();
+        for (MirrorState mirror : device.mirrors.values()) {
+            VolumeId volume = mirror.row.label().volume();
+            if (!found.contains(volume)
+                    && mirror.versions.maps().stream().anyMatch(this::hasEncodedBlock)) {
+                found.add(volume);
+            }
+        }
+        return found;
+    }
+
+    private boolean hasEncodedBlock(BlockMap map) {
+        boolean found = false;
+        for (int p = 0; p < map.pages() && !found; p++) {
+            MapPage page = map.page(p);
+            found =
+                    !page.equals(map.empty())
+                            && IntStream.range(0, Blocks.PER_PAGE)
+                                    .anyMatch(i -> page.encodedBytes(i) != 0);
+            device.cache.trim();
+        }
+        return found;
     }
 
     /** Returns a report on the device, with block counts for each mirror. */

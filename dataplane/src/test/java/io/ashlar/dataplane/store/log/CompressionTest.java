@@ -23,6 +23,7 @@ import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.log.format.DeviceTable;
 import io.ashlar.dataplane.store.log.format.Superblock;
 import io.ashlar.dataplane.store.log.state.MapPage;
+import io.ashlar.metadata.model.MirrorReservation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -287,6 +288,67 @@ class CompressionTest {
         }
         try (DeviceInspector offline = DeviceInspector.open(directory)) {
             assertEquals(List.of(), offline.verify());
+            assertEquals(Set.of(Samples.label(1, PAGE).volume()), offline.compressedVolumes());
+        }
+    }
+
+    @Test
+    void theMeasuredSizeIsWhatTheDeviceCounts() {
+        List<Payload> pages =
+                List.of(
+                        Samples.compressible(1, PAGE),
+                        Samples.payload(2, PAGE),
+                        Payload.of("compress".repeat(MIB / 8).getBytes(UTF_8)));
+        long measured = 0;
+        for (int page = 0; page < pages.size(); page++) {
+            write(page * PAGE, pages.get(page));
+            for (int i = 0; i < PAGE; i++) {
+                measured += StoredSize.of(pages.get(page).slice(i, 1).bytes());
+            }
+        }
+        device.pass(IDLE);
+        assertEquals(measured, liveBytes());
+    }
+
+    @Test
+    void textAfterRandomDataWaitsForCompression() {
+        int usable = (int) (device.roomBytes() / MIB);
+        for (int page = 0; page < usable * 11 / 10; page++) {
+            write(
+                    page * PAGE,
+                    page < usable / 2
+                            ? Samples.payload(page, PAGE)
+                            : Samples.compressible(page, PAGE));
+            assertTrue(device.roomBytes() > (long) usable * MIB / 16, "page " + page);
+        }
+    }
+
+    @Test
+    void whatCompressionSavesStaysReservedForTheRewrite() {
+        device.admission()
+                .reserve(
+                        List.of(
+                                new MirrorReservation(
+                                        Samples.DEVICE, Samples.M1, 20 * MIB, 20 * MIB)));
+        long others = device.admission().roomBytes(Samples.M2);
+        for (int page = 0; page < 20; page++) {
+            write(page * PAGE, Samples.compressible(page, PAGE));
+        }
+        device.pass(IDLE);
+        assertEquals((double) others, (double) device.admission().roomBytes(Samples.M2), 2.0 * MIB);
+    }
+
+    @Test
+    void plainDataDoesNotTakeTheSpaceOfAnotherReservation() {
+        long reserved = device.roomBytes() - 20 * MIB;
+        device.admission()
+                .reserve(
+                        List.of(
+                                new MirrorReservation(
+                                        Samples.DEVICE, Samples.M2, reserved, reserved)));
+        for (int page = 0; page < 24; page++) {
+            assertTrue(device.admission().roomBytes(Samples.M1) > MIB, "page " + page);
+            write(page * PAGE, Samples.compressible(page, PAGE));
         }
     }
 
