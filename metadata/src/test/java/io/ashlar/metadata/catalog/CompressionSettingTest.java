@@ -10,6 +10,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumePolicy;
 import java.util.List;
@@ -50,6 +51,16 @@ class CompressionSettingTest {
         cluster.accepted(new Command.SetLabels("db", Map.of(), Set.of(VolumeCompression.LABEL)));
         assertEquals(new Answer.CompressedVolumes(2, List.of(clone)), cluster.catalog.ask(query));
         assertEquals(Map.of(VolumeCompression.LABEL, "off"), cluster.row(db).labels());
+    }
+
+    @Test
+    void compressionStaysOnDuringARewrite() {
+        RewriteAttempt attempt = new RewriteAttempt(cluster.catalog.tables(), db);
+        cluster.accepted(attempt.start(RewriteAttempt.BACKUP, false));
+        cluster.accepted(set("zstd"));
+        cluster.refused(ErrorCode.IN_USE, set("off"));
+        cluster.accepted(attempt.end(RewriteRow.End.UNDONE));
+        cluster.accepted(set("off"));
     }
 
     @Test

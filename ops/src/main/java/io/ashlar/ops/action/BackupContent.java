@@ -8,6 +8,7 @@ import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.ExtentBytes;
 import io.ashlar.ops.backup.RestoreTarget;
 import io.ashlar.ops.backup.SnapshotSource;
+import io.ashlar.ops.backup.StoredBytes;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -67,6 +68,21 @@ final class BackupContent implements RewriteContent {
                 .combine(
                         RewriteContent.spaceToUndo(volume, previous, volume.sizeBytes()),
                         Math::max);
+    }
+
+    @Override
+    public Optional<ExtentBytes> exactSpace(VolumeRow volume, Optional<SnapshotSource> previous) {
+        if (!StoredBytes.compresses(volume)) {
+            return Optional.empty();
+        }
+        StoredBytes stored = StoredBytes.atMost(volume);
+        writeTo(stored);
+        return Optional.of(
+                stored.bytes()
+                        .combine(
+                                RewriteContent.exactSpaceToUndo(
+                                        volume, previous, volume.sizeBytes()),
+                                Math::max));
     }
 
     @Override

@@ -122,6 +122,10 @@ final class RewriteAttempt implements AutoCloseable {
         return written;
     }
 
+    synchronized ExtentBytes reserved() {
+        return new ExtentBytes(volume, accepted.reserved());
+    }
+
     void setWritten(ExtentBytes bytes) {
         written = bytes;
     }

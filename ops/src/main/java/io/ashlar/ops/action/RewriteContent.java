@@ -5,6 +5,7 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.backup.ExtentBytes;
 import io.ashlar.ops.backup.SnapshotCopy;
 import io.ashlar.ops.backup.SnapshotSource;
+import io.ashlar.ops.backup.StoredBytes;
 import java.util.Optional;
 
 /** The new content of a rewrite: a snapshot, a backup or an image. */
@@ -26,19 +27,18 @@ public interface RewriteContent {
     void check();
 
     /**
-     * Returns the space in which the rewrite can be finished and undone.
+     * Returns the space in which the rewrite can be finished and undone, before compression. It
+     * reads no data.
      *
      * @param previous the snapshot of the previous content, if there is one
      */
     ExtentBytes space(VolumeRow volume, Optional<SnapshotSource> previous);
 
     /**
-     * Returns a lower estimate than {@link #space}, if there is one. It may take as long as the
-     * rewrite.
+     * Like {@link #space}, but reads the data to count its {@link StoredBytes}. It may take as long
+     * as the rewrite. Empty if that cannot give a lower figure.
      */
-    default Optional<ExtentBytes> exactSpace(VolumeRow volume, Optional<SnapshotSource> previous) {
-        return Optional.empty();
-    }
+    Optional<ExtentBytes> exactSpace(VolumeRow volume, Optional<SnapshotSource> previous);
 
     /** Writes the content, and returns the number of bytes to report. */
     long write(RewriteTarget target, Optional<SnapshotSource> previous, Start start);
@@ -48,5 +48,15 @@ public interface RewriteContent {
         return previous.map(snapshot ->
                         ExtentBytes.ofData(volume, SnapshotCopy.allocated(snapshot, end)))
                 .orElseGet(() -> new ExtentBytes(volume));
+    }
+
+    /** Like {@link #spaceToUndo}, after compression. */
+    static ExtentBytes exactSpaceToUndo(
+            VolumeRow volume, Optional<SnapshotSource> previous, long end) {
+        return previous.filter(_ -> StoredBytes.compresses(volume))
+                .map(snapshot ->
+                        StoredBytes.atMost(volume)
+                                .read(snapshot::open, SnapshotCopy.allocated(snapshot, end)))
+                .orElseGet(() -> spaceToUndo(volume, previous, end));
     }
 }

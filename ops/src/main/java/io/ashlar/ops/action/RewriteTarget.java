@@ -8,7 +8,9 @@ import io.ashlar.ops.attach.BulkExport;
 import io.ashlar.ops.backup.ExtentBytes;
 import io.ashlar.ops.backup.SnapshotCopy;
 import io.ashlar.ops.backup.SnapshotSource;
+import io.ashlar.ops.backup.StoredBytes;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -29,6 +31,14 @@ public final class RewriteTarget implements SnapshotCopy.Target, AutoCloseable {
     private final BulkExport export;
     private final BulkClient client;
 
+    /** Whether the reservation is known to count data before compression. */
+    private boolean reservedPlain;
+
+    /** Counts the writes in the unit of the reservation, from the first one on. */
+    private Optional<StoredBytes> written = Optional.empty();
+
+    private boolean reservationKnown;
+
     RewriteTarget(VolumeExports exports, RewriteAttempt attempt) {
         this.attempt = attempt;
         this.export = exports.export(attempt.volume(), attempt.exportName());
@@ -48,6 +58,41 @@ public final class RewriteTarget implements SnapshotCopy.Target, AutoCloseable {
         return "nbd://" + export.servers().getFirst() + "/" + export.name();
     }
 
+    /** Returns the whole reservation. */
+    public ExtentBytes reserved() {
+        return attempt.reserved();
+    }
+
+    /** Whether the reservation counts on the space of data that must be discarded first. */
+    public boolean needsReplacedSpace() {
+        return attempt.written().total() > 0;
+    }
+
+    /** Records that the reservation counts data before compression. */
+    synchronized void countPlain() {
+        reservedPlain = true;
+    }
+
+    /** Gives the servers time to learn of the reservation, unless they have had it. */
+    synchronized void awaitReservation() {
+        if (attempt.recorded() && !reservationKnown) {
+            LockSupport.parkNanos(RESERVATION_DELAY.toNanos());
+            reservationKnown = true;
+        }
+    }
+
+    private synchronized StoredBytes written() {
+        if (written.isEmpty()) {
+            written =
+                    Optional.of(
+                            reservedPlain
+                                    ? StoredBytes.plain(volume())
+                                    : StoredBytes.atMost(volume()));
+            attempt.setWritten(written.get().bytes());
+        }
+        return written.get();
+    }
+
     /** Sets the bytes that another program has written. */
     public void setWritten(ExtentBytes bytes) {
         attempt.setWritten(bytes);
@@ -63,12 +108,16 @@ public final class RewriteTarget implements SnapshotCopy.Target, AutoCloseable {
      * reserved.
      */
     void discard(SnapshotCopy.Ranges ranges) {
-        if (attempt.recorded() && attempt.written().total() > 0) {
-            attempt.setWritten(new ExtentBytes(volume()));
-            attempt.reportNow();
-            LockSupport.parkNanos(RESERVATION_DELAY.toNanos());
+        boolean counted = needsReplacedSpace();
+        if (counted) {
+            awaitReservation();
         }
         SnapshotCopy.zero(ranges, this);
+        // An earlier report would keep the space from other volumes twice: as used and as reserved.
+        if (counted) {
+            attempt.setWritten(new ExtentBytes(volume()));
+            attempt.reportNow();
+        }
     }
 
     @Override
@@ -77,7 +126,7 @@ public final class RewriteTarget implements SnapshotCopy.Target, AutoCloseable {
         while (true) {
             try {
                 client.write(offset, data, from, count);
-                attempt.written().add(offset, count);
+                written().write(offset, data, from, count);
                 return;
             } catch (StorageException e) {
                 if (e.code() != ErrorCode.NO_SPACE

@@ -9,6 +9,7 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.backup.ExtentBytes;
 import io.ashlar.ops.backup.SnapshotCopy;
 import io.ashlar.ops.backup.SnapshotSource;
+import io.ashlar.ops.backup.StoredBytes;
 import io.ashlar.ops.report.RevertReport;
 import io.ashlar.ops.report.UndoReport;
 import java.util.Optional;
@@ -129,6 +130,29 @@ public final class SnapshotRevert {
                         toUndo.add(run.offset(), run.data() ? run.length() : 0);
                     });
             return changed.combine(all, Math::min).combine(toUndo, Math::max);
+        }
+
+        @Override
+        public Optional<ExtentBytes> exactSpace(
+                VolumeRow volume, Optional<SnapshotSource> previous) {
+            if (!StoredBytes.compresses(volume)) {
+                return Optional.empty();
+            }
+            if (previous.isEmpty()) {
+                return Optional.of(
+                        StoredBytes.atMost(volume)
+                                .read(
+                                        wanted::open,
+                                        SnapshotCopy.allocated(wanted, volume.sizeBytes())));
+            }
+            SnapshotCopy.Ranges changes = SnapshotCopy.changes(wanted, previous.get());
+            ExtentBytes toUndo =
+                    StoredBytes.atMost(volume)
+                            .read(previous.get()::open, SnapshotCopy.withData(changes));
+            return Optional.of(
+                    StoredBytes.atMost(volume)
+                            .read(wanted::open, changes)
+                            .combine(toUndo, Math::max));
         }
 
         @Override

@@ -13,11 +13,9 @@ import io.ashlar.metadata.model.RewriteProgress.Undo;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteRow.End;
 import io.ashlar.metadata.model.RewriteSource;
-import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.RewriteContent.Start;
-import io.ashlar.ops.backup.ExtentBytes;
 import io.ashlar.ops.backup.SnapshotCopy;
 import io.ashlar.ops.backup.SnapshotSource;
 import io.ashlar.ops.report.UndoReport;
@@ -262,7 +260,8 @@ public final class VolumeRewrite {
             if (mixed && !row.replaced()) {
                 attempt.resume(Phase.WRITING);
             } else {
-                reserve(attempt, target, content, undo, previous);
+                new RewriteSpace(cluster, attempt, target, undo, end(row, target.volume()))
+                        .reserve(content, previous);
             }
             Start start =
                     !mixed
@@ -302,61 +301,6 @@ public final class VolumeRewrite {
         cluster.withClient(metadata ->
                 new SnapshotCreation(metadata, SNAPSHOT_TIMEOUT).run(List.of(previous(row))));
         return Undo.SNAPSHOT;
-    }
-
-    private void reserve(
-            RewriteAttempt attempt,
-            RewriteTarget target,
-            RewriteContent content,
-            Undo undo,
-            Optional<SnapshotSource> previous) {
-        VolumeRow volume = target.volume();
-        ExtentBytes freed = freed(attempt, target, undo);
-        try {
-            attempt.begin(undo, content.space(volume, previous), freed);
-        } catch (StorageException e) {
-            if (e.code() != ErrorCode.NO_SPACE) {
-                throw e;
-            }
-            attempt.begin(undo, content.exactSpace(volume, previous).orElseThrow(() -> e), freed);
-        }
-    }
-
-    /**
-     * Returns the space that replacing data is sure to free. A compressed block may free almost
-     * none.
-     */
-    private ExtentBytes freed(RewriteAttempt attempt, RewriteTarget target, Undo undo) {
-        VolumeRow volume = target.volume();
-        if (volume.labels().containsKey(VolumeCompression.LABEL)) {
-            return new ExtentBytes(volume);
-        }
-        return attempt.row().progress().mixed()
-                ? attempt.written()
-                : undo == Undo.NONE
-                        ? unshared(target, end(attempt.row(), volume))
-                        : new ExtentBytes(volume);
-    }
-
-    /**
-     * Returns a lower bound of the data that no snapshot shares. A block that any snapshot shares
-     * is in the newest.
-     */
-    private ExtentBytes unshared(RewriteTarget target, long end) {
-        VolumeView view = view();
-        VolumeRow volume = target.volume();
-        boolean unknown =
-                volume.origin().isPresent()
-                        || (!view.snapshots().isEmpty()
-                                && (view.snapshots().getLast().deleted()
-                                        || !view.snapshots().getLast().taken()));
-        if (unknown) {
-            return new ExtentBytes(volume);
-        }
-        Optional<SnapshotSource> newest =
-                view.snapshots().isEmpty() ? Optional.empty() : Optional.of(exports.source(name));
-        return ExtentBytes.ofData(volume, SnapshotCopy.allocated(target.export(), end))
-                .minus(RewriteContent.spaceToUndo(volume, newest, end));
     }
 
     /** Returns the offset below which the rewrite may have written. */
@@ -505,14 +449,18 @@ public final class VolumeRewrite {
         }
         deletePreviousOrWarn(row);
         awaitAttachable();
-        boolean full =
-                cause instanceof StorageException known && known.code() == ErrorCode.NO_SPACE;
-        String remedy =
-                row.source().kind() == RewriteSource.Kind.REVERT
-                        ? ": free space, or clone the snapshot instead"
-                        : ": free space, or add --no-snapshot to replace the old content without a way back";
         return PartialFailure.failure(
-                cause, "volume '%s' is unchanged%s".formatted(name, full ? remedy : ""));
+                cause,
+                "volume '%s' is unchanged%s"
+                        .formatted(
+                                name,
+                                isFull(cause)
+                                        ? ": " + RewriteSpace.remedy(row, attempt.volume())
+                                        : ""));
+    }
+
+    private static boolean isFull(Throwable cause) {
+        return cause instanceof StorageException known && known.code() == ErrorCode.NO_SPACE;
     }
 
     /** Stops an attempt whose rewrite stays recorded, and returns its error. */
@@ -524,7 +472,10 @@ public final class VolumeRewrite {
             return fenced.get();
         }
         if (filling) {
-            return PartialFailure.of(cause); // the caller deletes the volume
+            // The caller deletes the volume.
+            return isFull(cause)
+                    ? PartialFailure.failure(cause, RewriteSpace.remedy(row, attempt.volume()))
+                    : PartialFailure.of(cause);
         }
         String remedy =
                 attempt.recorded()

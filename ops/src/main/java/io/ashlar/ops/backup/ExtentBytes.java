@@ -47,6 +47,13 @@ public final class ExtentBytes {
         }
     }
 
+    /** Changes the number of the extent at an offset, unless that is beyond the volume. */
+    void addAt(long offset, long change) {
+        if (offset < volume.sizeBytes()) {
+            bytes.addAndGet((int) (offset / volume.extentBytes()), change);
+        }
+    }
+
     /** Returns the result of an operation on each extent's numbers here and in {@code other}. */
     public ExtentBytes combine(ExtentBytes other, LongBinaryOperator operation) {
         return new ExtentBytes(
@@ -59,6 +66,12 @@ public final class ExtentBytes {
     /** Returns the differences, or 0 where {@code other} has more. */
     public ExtentBytes minus(ExtentBytes other) {
         return combine(other, (mine, theirs) -> Math.max(0, mine - theirs));
+    }
+
+    /** Subtracts the same number in each extent, down to 0. */
+    public ExtentBytes minusInEach(long count) {
+        return new ExtentBytes(
+                volume, toList().stream().map(each -> Math.max(0, each - count)).toList());
     }
 
     /** Returns this fraction of the total, taken from the first extents. */

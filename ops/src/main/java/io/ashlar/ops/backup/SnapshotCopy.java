@@ -10,6 +10,7 @@ import io.ashlar.ops.attach.BulkExport;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /** Copies ranges of a snapshot to a volume. Blocks of zeros take no space there. */
 @Internal
@@ -56,6 +57,16 @@ public final class SnapshotCopy {
         return use -> SnapshotSource.data(volume, 0, end, use);
     }
 
+    /** Returns those of the ranges that have data. */
+    public static Ranges withData(Ranges ranges) {
+        return use ->
+                ranges.each(run -> {
+                    if (run.data()) {
+                        use.accept(run);
+                    }
+                });
+    }
+
     /** Zeros the ranges. */
     public static void zero(Ranges ranges, Target target) {
         try (Ahead<Long> zeroing = new Ahead<>(IN_FLIGHT, _ -> {})) {
@@ -78,7 +89,7 @@ public final class SnapshotCopy {
     public static long copy(
             SnapshotSource snapshot, Ranges ranges, Target target, LongConsumer copied) {
         return copy(
-                snapshot,
+                snapshot::open,
                 ranges,
                 target,
                 copied,
@@ -93,17 +104,17 @@ public final class SnapshotCopy {
      */
     public static long copy(
             SnapshotSource snapshot, Ranges ranges, Target target, Unreadable unreadable) {
-        return copy(snapshot, ranges, target, _ -> {}, unreadable);
+        return copy(snapshot::open, ranges, target, _ -> {}, unreadable);
     }
 
-    private static long copy(
-            SnapshotSource snapshot,
+    static long copy(
+            Supplier<BulkClient> connect,
             Ranges ranges,
             Target target,
             LongConsumer copied,
             Unreadable unreadable) {
         long[] bytes = {0};
-        try (BulkClient source = snapshot.open();
+        try (BulkClient source = connect.get();
                 Ahead<Integer> writing =
                         new Ahead<>(
                                 IN_FLIGHT,

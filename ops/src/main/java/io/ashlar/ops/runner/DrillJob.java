@@ -23,6 +23,7 @@ import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.DrillTarget;
 import io.ashlar.ops.backup.RestoreDrill;
 import io.ashlar.ops.backup.SharedStores;
+import io.ashlar.ops.backup.StoredBytes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -135,12 +136,7 @@ final class DrillJob implements DrillSession.Work {
                                 backups,
                                 holds.id(run),
                                 "a restore drill (runner '%s')".formatted(runnerName),
-                                backup ->
-                                        attach(
-                                                create(
-                                                        source,
-                                                        backup,
-                                                        backups.sizeIn(source, backup).toList())))
+                                backup -> attach(create(backups, source, backup)))
                         .run(
                                 new RestoreDrill.Subject(
                                         cluster,
@@ -155,8 +151,26 @@ final class DrillJob implements DrillSession.Work {
     }
 
     /** The leader deletes the last temporary volume when the drill ends. */
-    private VolumeView create(VolumeRow source, Backup backup, List<Long> bytesByExtent) {
+    private VolumeView create(Backups backups, VolumeRow source, Backup backup) {
+        List<Long> plain = backups.sizeIn(source, backup).toList();
         temporary.ifPresent(id -> calls.submit(new Command.DeleteDrillVolume(run, id)));
+        try {
+            return create(source, backup, plain);
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.NO_SPACE || !StoredBytes.compresses(source)) {
+                throw e;
+            }
+            StoredBytes stored = StoredBytes.atMost(source);
+            backups.restoreTo(backup, stored, false, _ -> calls.checkNotCancelled());
+            VolumeView view = create(source, backup, stored.bytes().toList());
+            if (!StoredBytes.compresses(view.volume())) {
+                throw e; // the leader runs an earlier version, or the setting has changed
+            }
+            return view;
+        }
+    }
+
+    private VolumeView create(VolumeRow source, Backup backup, List<Long> bytesByExtent) {
         Command command =
                 new Command.CreateDrillVolume(
                         run, UUID.randomUUID(), source.id(), backup.size(), bytesByExtent);

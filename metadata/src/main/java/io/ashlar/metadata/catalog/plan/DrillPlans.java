@@ -9,6 +9,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Decision.Answered;
 import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.rules.CompressionRule;
 import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Placement;
@@ -28,12 +29,14 @@ import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.Utf8;
+import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Validates the commands of restore drills, and turns them into log events. */
@@ -123,7 +126,13 @@ final class DrillPlans {
                                 VolumePlans.ids(next, count),
                                 policy,
                                 Lease.NEVER)
-                        .withBlockBytes(source.blockBytes());
+                        .withBlockBytes(source.blockBytes())
+                        .withLabels(
+                                CompressionRule.compresses(source)
+                                        ? Map.of(
+                                                VolumeCompression.LABEL,
+                                                VolumeCompression.ZSTD.toString())
+                                        : Map.of());
         List<Long> reserved = c.bytesByExtent().subList(0, count);
         NewExtents placed = place(tables, leader, source.name(), volume, reserved);
         return new Proposed(

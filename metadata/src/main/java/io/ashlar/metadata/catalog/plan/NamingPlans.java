@@ -117,6 +117,14 @@ final class NamingPlans {
         Map<String, String> next =
                 CompressionRule.stored(volume.labels(), checkedLabels(volume.labels(), c));
         checkCompression(tables, leader, c.set(), volume.policy());
+        if (CompressionRule.compresses(volume)
+                && VolumeCompression.of(next) == VolumeCompression.OFF
+                && tables.rewrites().get(volume.id()).isPresent()) {
+            throw new Refusal(
+                    ErrorCode.IN_USE,
+                    "volume '%s' is being rewritten, in space that is reserved for compressed data: turn compression off when that has ended, see 'ashlar rewrite list'"
+                            .formatted(volume.name()));
+        }
 
         return next.equals(volume.labels())
                 ? unchanged(tables, volume.id())

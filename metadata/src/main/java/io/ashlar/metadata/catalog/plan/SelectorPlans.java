@@ -10,6 +10,7 @@ import io.ashlar.metadata.catalog.rules.SelectorQueue;
 import io.ashlar.metadata.catalog.rules.SelectorRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ScheduleSettings;
@@ -122,7 +123,9 @@ final class SelectorPlans {
             if (budget <= 0) {
                 return volume.id().value();
             }
-            if (!volume.deleted() && SelectorQueue.version(tables, volume.id()) == 0) {
+            if (!volume.deleted()
+                    && !DrillVolume.isName(volume.name())
+                    && SelectorQueue.version(tables, volume.id()) == 0) {
                 Event.SelectorsApplied.Change change = matcher.plan(volume);
                 if (hasEffect(tables, change)) {
                     changes.add(change);

@@ -16,10 +16,11 @@ import java.util.Set;
 /** Finds what one copy of an extent stores, from the size reports of live servers. */
 public final class ExtentSizes {
 
-    /** The in-sync mirrors differ only in the age of their reports. */
+    /** The in-sync mirrors differ in the age of their reports, and in how much is compressed. */
     private static final Comparator<MirrorSpace> FULLEST =
             Comparator.comparingLong(MirrorSpace::bytes)
-                    .thenComparingInt(space -> space.snapshots().size());
+                    .thenComparingInt(space -> space.snapshots().size())
+                    .thenComparingLong(MirrorSpace::savedBytes);
 
     private final TablesView tables;
     private final Optional<KnownSizes> known;

@@ -58,7 +58,7 @@ final class ReportedSizes {
                         || CompressionRule.compresses(
                                 tables.volumes().get(row.volume()).orElseThrow())
                 ? stored
-                : stored + saved;
+                : Math.max(stored, space.orElseThrow().bytes());
     }
 
     private long estimate(ExtentRow row) {

@@ -1,15 +1,12 @@
 package io.ashlar.ops.cli.image;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ashlar.common.block.Blocks;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.backup.SnapshotSource;
 import io.ashlar.ops.tool.Tool;
-import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -168,23 +165,6 @@ record DiskImage(Path file, String format, long bytes) {
         return format.equals(RAW) && file.isAbsolute();
     }
 
-    /** Reads a raw file, and reports the blocks that are not zeros. */
-    void nonZero(Consumer<SnapshotSource.Changed> use) {
-        byte[] zeros = new byte[Blocks.SIZE];
-        byte[] block = new byte[Blocks.SIZE];
-        try (InputStream in = new BufferedInputStream(Files.newInputStream(file), 1 << 20)) {
-            for (long at = 0; at < bytes; at += Blocks.SIZE) {
-                int count = in.readNBytes(block, 0, Blocks.SIZE);
-                if (!Arrays.equals(block, 0, count, zeros, 0, count)) {
-                    use.accept(new SnapshotSource.Changed(at, Blocks.SIZE, true));
-                }
-            }
-        } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO, "cannot read " + file + ": " + Reason.of(e), e);
-        }
-    }
-
     /**
      * Returns the source arguments for {@code qemu-img convert} that read at most {@code capacity}
      * bytes.
@@ -195,7 +175,8 @@ record DiskImage(Path file, String format, long bytes) {
                 : List.of("--image-opts", part(0, capacity));
     }
 
-    private String part(long at, long length) {
+    /** Returns the options with which qemu-img opens a range of an image file. */
+    String part(long at, long length) {
         return "driver=raw,offset=%d,size=%d,file.driver=%s,file.file.driver=file,file.file.filename=%s"
                 .formatted(at, length, format, file.toString().replace(",", ",,"));
     }

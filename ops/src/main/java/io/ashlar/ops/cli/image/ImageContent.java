@@ -6,8 +6,8 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.action.RewriteContent;
 import io.ashlar.ops.action.RewriteTarget;
 import io.ashlar.ops.backup.ExtentBytes;
-import io.ashlar.ops.backup.SnapshotCopy;
 import io.ashlar.ops.backup.SnapshotSource;
+import io.ashlar.ops.backup.StoredBytes;
 import io.ashlar.ops.tool.Tool;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -78,32 +78,39 @@ final class ImageContent implements RewriteContent {
 
     @Override
     public ExtentBytes space(VolumeRow volume, Optional<SnapshotSource> previous) {
-        return space(volume, previous, use -> image.allocated(qemuImg, use));
+        data = Optional.of(allocated(volume));
+        return data.get().combine(RewriteContent.spaceToUndo(volume, previous, bytes), Math::max);
     }
 
-    /** A raw image may store its zeros, which qemu-img does not write. */
+    private ExtentBytes allocated(VolumeRow volume) {
+        return ExtentBytes.ofData(volume, use -> image.allocated(qemuImg, use));
+    }
+
+    /** An image may also store its zeros, which qemu-img does not write. */
     @Override
     public Optional<ExtentBytes> exactSpace(VolumeRow volume, Optional<SnapshotSource> previous) {
-        return image.isRawFile()
-                ? Optional.of(space(volume, previous, image::nonZero))
-                : Optional.empty();
-    }
-
-    private ExtentBytes space(
-            VolumeRow volume, Optional<SnapshotSource> previous, SnapshotCopy.Ranges ranges) {
-        data = Optional.of(ExtentBytes.ofData(volume, ranges));
-        return data.get().combine(RewriteContent.spaceToUndo(volume, previous, bytes), Math::max);
+        if (!image.file().isAbsolute()) {
+            return Optional.empty();
+        }
+        StoredBytes stored = StoredBytes.atMost(volume);
+        new ImageReader(qemuImg, image).copyTo(stored);
+        data = Optional.of(stored.bytes());
+        return Optional.of(
+                stored.bytes()
+                        .combine(
+                                RewriteContent.exactSpaceToUndo(volume, previous, bytes),
+                                Math::max));
     }
 
     @Override
     public long write(RewriteTarget target, Optional<SnapshotSource> previous, Start start) {
-        if (start != Start.UNCHANGED) {
+        if (start != Start.UNCHANGED || target.needsReplacedSpace()) {
             target.discard(
                     start == Start.REPLACED ? target.volume().sizeBytes() : source().bytes());
         }
         ExtentBytes total =
-                data.orElseGet(() ->
-                        ExtentBytes.ofData(target.volume(), use -> image.allocated(qemuImg, use)));
+                data.orElseGet(
+                        () -> allocated(target.volume()).combine(target.reserved(), Math::min));
         List<String> operands = new ArrayList<>(List.of("-n", "-O", "raw"));
         operands.addAll(image.upTo(capacity));
         operands.add(target.uri());
