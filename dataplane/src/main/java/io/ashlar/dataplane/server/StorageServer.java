@@ -48,6 +48,7 @@ import io.ashlar.dataplane.server.control.Reconnections;
 import io.ashlar.dataplane.server.control.Registration;
 import io.ashlar.dataplane.server.control.SizeReports;
 import io.ashlar.dataplane.server.control.SpaceGrants;
+import io.ashlar.dataplane.server.device.BadPagesFile;
 import io.ashlar.dataplane.server.device.DeviceAdmission;
 import io.ashlar.dataplane.server.device.DeviceClassReports;
 import io.ashlar.dataplane.server.device.DeviceConfig;
@@ -343,7 +344,8 @@ public final class StorageServer implements AutoCloseable {
                                                 new DeviceChecks(
                                                         List.copyOf(rollbackCheck.checkedDevices()),
                                                         serverMetrics.hung(),
-                                                        hosted.suspects(DeviceChecks.MAX_SUSPECTS)))
+                                                        hosted.suspects(DeviceChecks.MAX_SUSPECTS),
+                                                        serverMetrics.damaged()))
                                         .withDemand(space.demand())
                                         .withGrowth(serverMetrics.growth())
                                         .withCompressing(
@@ -582,6 +584,7 @@ public final class StorageServer implements AutoCloseable {
                 new DeviceScrub(
                         store,
                         new ScrubFile(directory),
+                        new BadPagesFile(directory),
                         new DeviceScrub.Settings(enabled, rate, settings.pause()),
                         reports,
                         counted);

@@ -12,9 +12,14 @@ import java.util.List;
  * @param hung the devices that have stopped completing requests
  * @param suspects the mirrors that may have lost unflushed writes, in the order of their ids; the
  *     first {@link #MAX_SUSPECTS} if there are more
+ * @param damaged at most {@link DamagedPage#MAX_REPORTED} of the pages with known bad blocks
  */
 @Internal
-public record DeviceChecks(List<DeviceId> checked, List<DeviceId> hung, List<MirrorId> suspects) {
+public record DeviceChecks(
+        List<DeviceId> checked,
+        List<DeviceId> hung,
+        List<MirrorId> suspects,
+        List<DamagedPage> damaged) {
 
     /** The maximum number of suspect mirrors in a report, which bounds the size of a heartbeat. */
     public static final int MAX_SUSPECTS = 16_384;
@@ -24,6 +29,12 @@ public record DeviceChecks(List<DeviceId> checked, List<DeviceId> hung, List<Mir
         checked = List.copyOf(checked);
         hung = List.copyOf(hung);
         suspects = List.copyOf(suspects);
+        damaged = List.copyOf(damaged);
+    }
+
+    /** Creates the checks of a server without bad blocks. */
+    public DeviceChecks(List<DeviceId> checked, List<DeviceId> hung, List<MirrorId> suspects) {
+        this(checked, hung, suspects, List.of());
     }
 
     /** Whether the mirror would be listed if it were suspect. */

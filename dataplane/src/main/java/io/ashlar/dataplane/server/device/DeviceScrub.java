@@ -5,28 +5,32 @@ import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.server.control.PeriodicTasks;
+import io.ashlar.dataplane.server.device.BadPagesFile.MirrorPage;
 import io.ashlar.dataplane.server.device.ScrubFile.Progress;
 import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.dataplane.store.log.LogStore;
+import io.ashlar.dataplane.store.log.read.KnownDamage;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Scrubs one device: reads all its data from disk, mirror by mirror and page by page, at a limited
  * rate (protocol.md, guarantee P10). A block that fails its checksum is reported to the volume's
- * coordinator repeatedly, until the block is repaired or deleted. So is a block that a snapshot
- * read found damaged, even if the rate is 0. Runs on one thread.
+ * coordinator repeatedly, until the block is repaired or deleted. So is a block that a read found
+ * damaged, even if the rate is 0. Runs on one thread.
  */
 public final class DeviceScrub {
 
@@ -42,7 +46,8 @@ public final class DeviceScrub {
     public static final Duration STEP = Duration.ofMillis(250);
 
     private static final Logger LOG = LoggerFactory.getLogger(DeviceScrub.class);
-    private static final int MAX_KNOWN_BAD = 256;
+    private static final int MAX_KNOWN_BAD = KnownDamage.MAX_PAGES;
+    private static final int MAX_LOGGED_PAGES = 256;
     private static final int STEPS_BETWEEN_CHECKS = 8;
     private static final int STEPS_BETWEEN_SAVES = 40;
     private static final long TIMEOUT_SECONDS = 30;
@@ -54,19 +59,18 @@ public final class DeviceScrub {
 
     private final LogStore store;
     private final ScrubFile file;
+    private final BadPagesFile badPages;
     private final boolean enabled;
     private final long bytesPerStep;
     private final long pauseMillis;
     private final ScrubReports reports;
     private final ScrubMetrics metrics;
     private final LinkedHashSet<PageRef> knownBad = new LinkedHashSet<>();
-    private final Set<MirrorPage> suspected = ConcurrentHashMap.newKeySet();
+    private final Set<MirrorPage> suspected = Collections.synchronizedSet(new LinkedHashSet<>());
     private volatile boolean idle;
     private Progress progress;
     private long steps;
     private boolean logged;
-
-    private record MirrorPage(MirrorId mirror, int page) {}
 
     private record PageRef(MirrorId mirror, VolumeId volume, int page) {}
 
@@ -81,11 +85,14 @@ public final class DeviceScrub {
     public DeviceScrub(
             LogStore store,
             ScrubFile file,
+            BadPagesFile badPages,
             Settings settings,
             ScrubReports reports,
             ScrubMetrics metrics) {
         this.store = store;
         this.file = file;
+        this.badPages = badPages;
+        suspected.addAll(badPages.read());
         this.enabled = settings.enabled();
         this.bytesPerStep = Math.max(1, settings.bytesPerSecond() * STEP.toMillis() / 1000);
         this.pauseMillis = settings.pause().toMillis();
@@ -112,10 +119,16 @@ public final class DeviceScrub {
             return;
         }
         steps++;
-        long left = bytesPerStep - checkSuspected();
+        // A client that keeps reading bad blocks must not stop the round.
+        long left = bytesPerStep - Math.min(checkSuspected(), bytesPerStep / 2);
         if (steps % STEPS_BETWEEN_CHECKS == 0) {
             left -= checkKnown(left);
         }
+        badPages.write(
+                Stream.concat(
+                                knownBad.stream().map(ref -> new MirrorPage(ref.mirror, ref.page)),
+                                List.copyOf(suspected).stream())
+                        .collect(Collectors.toSet()));
         if (pausedFor(Duration.ZERO)) {
             return;
         }
@@ -172,7 +185,7 @@ public final class DeviceScrub {
         return verdict.cost();
     }
 
-    /** Verifies the suspected pages that are not known to be bad. Returns the cost in bytes. */
+    /** Verifies the suspected pages. Returns the cost in bytes. */
     private long checkSuspected() {
         if (suspected.isEmpty()) {
             return 0;
@@ -185,14 +198,28 @@ public final class DeviceScrub {
             }
             suspected.remove(next);
             for (StoredMirror mirror : mirrors) {
-                if (mirror.id().equals(next.mirror)
-                        && !knownBad.contains(
-                                new PageRef(next.mirror, mirror.label().volume(), next.page))) {
-                    cost += examine(mirror, next.page).cost();
+                if (mirror.id().equals(next.mirror())) {
+                    PageRef ref = new PageRef(mirror.id(), mirror.label().volume(), next.page());
+                    cost +=
+                            knownBad.contains(ref)
+                                    ? refresh(ref)
+                                    : examine(mirror, ref.page).cost();
                 }
             }
         }
         return cost;
+    }
+
+    /**
+     * Verifies a known bad page without reporting it, because the reads of a repair would make it
+     * suspected again. Returns the cost in bytes.
+     */
+    private long refresh(PageRef ref) {
+        if (ask(ref.mirror, new StoreRequest.Verify(ref.page)) instanceof StoreAnswer.Verified) {
+            knownBad.remove(ref);
+        }
+        metrics.read(PAGE_BYTES);
+        return PAGE_BYTES;
     }
 
     /** Verifies a page, and counts, logs and remembers its bad blocks. */
@@ -200,7 +227,10 @@ public final class DeviceScrub {
         MirrorLabel label = mirror.label();
         PageRef ref = new PageRef(mirror.id(), label.volume(), page);
         Verdict verdict = verify(ref);
-        if (verdict.bad > 0 && knownBad.size() < MAX_KNOWN_BAD && knownBad.add(ref)) {
+        if (verdict.bad > 0
+                && knownBad.size() < MAX_KNOWN_BAD
+                && knownBad.add(ref)
+                && knownBad.size() <= MAX_LOGGED_PAGES) {
             LOG.warn(
                     "device {}: scrub found {} bad blocks of mirror {} of volume {} in page {}",
                     store.device(),

@@ -7,6 +7,7 @@ import io.ashlar.common.metrics.Latency;
 import io.ashlar.dataplane.server.device.ScrubMetrics;
 import io.ashlar.dataplane.store.log.DeviceUse;
 import io.ashlar.dataplane.store.log.LogStore;
+import io.ashlar.metadata.model.DamagedPage;
 import io.ashlar.metadata.model.DeviceGrowth;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
@@ -54,6 +55,7 @@ public final class DeviceMonitor {
     private final FillRate fillRate = new FillRate();
     private volatile @Nullable DeviceUse last;
     private volatile Map<MirrorId, Long> mirrorSizes = Map.of();
+    private volatile List<DamagedPage> damaged = List.of();
     private volatile long asked;
     private volatile boolean answered = true;
     private volatile boolean slow;
@@ -81,6 +83,7 @@ public final class DeviceMonitor {
             asked = System.nanoTime();
             answered = false;
             store.mirrorSizes(sizes -> mirrorSizes = sizes);
+            store.knownDamage(pages -> damaged = pages);
             store.use(use -> {
                 last = use;
                 answered = true;
@@ -112,6 +115,10 @@ public final class DeviceMonitor {
     /** Returns the disk's latency since the previous call. Thread-safe. */
     ServerLoad.DeviceLatency takeLatency() {
         return store.takeLatency();
+    }
+
+    List<DamagedPage> damaged() {
+        return damaged;
     }
 
     /** Returns the used and free space, or empty until the first poll is answered. Thread-safe. */

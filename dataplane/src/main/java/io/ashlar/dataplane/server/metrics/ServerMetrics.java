@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.server.metrics;
 
 import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.metrics.Instances;
 import io.ashlar.common.metrics.Metrics;
 import io.ashlar.dataplane.lease.VolumeReading;
@@ -9,6 +10,7 @@ import io.ashlar.dataplane.shard.LoopReading;
 import io.ashlar.dataplane.shard.PeerReading;
 import io.ashlar.dataplane.shard.Shard;
 import io.ashlar.dataplane.shard.ShardReading;
+import io.ashlar.metadata.model.DamagedPage;
 import io.ashlar.metadata.model.DeviceGrowth;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
@@ -18,9 +20,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Publishes the metrics of this server's volumes, links, devices and event loops. A periodic task
@@ -102,6 +106,24 @@ public final class ServerMetrics {
     /** Returns a bounded number of the ranges that keep copies from finishing. */
     public List<UnreadableRange> unreadable() {
         return unreadable;
+    }
+
+    /**
+     * Returns a bounded number of the pages with known bad blocks, an equal share for each mirror.
+     */
+    public List<DamagedPage> damaged() {
+        Map<MirrorId, List<DamagedPage>> byMirror =
+                devices.stream()
+                        .flatMap(device -> device.damaged().stream())
+                        .collect(
+                                Collectors.groupingBy(
+                                        DamagedPage::mirror, TreeMap::new, Collectors.toList()));
+        return byMirror.values().stream()
+                .flatMap(pages ->
+                        pages.stream()
+                                .limit(Math.max(1, DamagedPage.MAX_REPORTED / byMirror.size())))
+                .limit(DamagedPage.MAX_REPORTED)
+                .toList();
     }
 
     /** Polls the devices and the event loops. */

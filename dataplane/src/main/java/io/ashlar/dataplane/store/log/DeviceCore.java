@@ -45,6 +45,7 @@ import io.ashlar.dataplane.store.log.write.PendingRecord;
 import io.ashlar.dataplane.store.log.write.SpaceAdmission;
 import io.ashlar.dataplane.store.log.write.SpacePolicy;
 import io.ashlar.dataplane.store.log.write.SpaceReservation;
+import io.ashlar.metadata.model.DamagedPage;
 import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.ServerLoad;
 import java.io.IOException;
@@ -175,6 +176,16 @@ final class DeviceCore {
     /** Returns the live bytes of each mirror. */
     Map<MirrorId, Long> mirrorSizes() {
         return MirrorSizes.of(device);
+    }
+
+    /** See {@link LogStore#knownDamage}. */
+    List<DamagedPage> knownDamage() {
+        try {
+            return failure.isPresent() ? List.of() : reads.knownDamage().list();
+        } catch (UncheckedIOException e) {
+            fail(e);
+            return List.of();
+        }
     }
 
     /** See {@link LogStore#countSpace}. */
@@ -587,6 +598,9 @@ final class DeviceCore {
             tail.bypass().recordAppend(mirror.row.id(), pendingRecord.payload().length);
             shrinker.written(pendingRecord.payload().length);
             compressor.appended(mirror, pendingRecord.record(), pendingRecord.payload().length);
+            if (request instanceof StoreRequest.Append(JournalRecord record)) {
+                reads.appended(mirror.row.id(), record);
+            }
             appended.add(reply);
         } else if ((reclaiming || space.couldFit(type, bytes))
                 && (housekeeping.mayGain() || compressor.pinsSegments())) {

@@ -13,6 +13,7 @@ import io.ashlar.dataplane.store.log.state.PendingByMirror;
 import io.ashlar.dataplane.store.log.task.Inbox;
 import io.ashlar.dataplane.store.log.task.IoTask;
 import io.ashlar.dataplane.store.log.task.IoTaskRunner;
+import io.ashlar.metadata.model.DamagedPage;
 import io.ashlar.metadata.model.MirrorReservation;
 import io.ashlar.metadata.model.MirrorSpace;
 import java.io.IOException;
@@ -179,6 +180,14 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
         synchronized (gate) {
             if (accepting) {
                 tasks.add(() -> reply.accept(core.mirrorSizes()));
+            }
+        }
+    }
+
+    void knownDamage(Consumer<List<DamagedPage>> reply) {
+        synchronized (gate) {
+            if (accepting) {
+                tasks.add(() -> reply.accept(core.knownDamage()));
             }
         }
     }

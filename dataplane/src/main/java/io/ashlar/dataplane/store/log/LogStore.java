@@ -17,6 +17,7 @@ import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.dataplane.store.file.DeviceFiles;
 import io.ashlar.dataplane.store.file.DirectoryFiles;
+import io.ashlar.metadata.model.DamagedPage;
 import io.ashlar.metadata.model.MirrorReservation;
 import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.ServerLoad;
@@ -175,6 +176,15 @@ public final class LogStore implements DeviceStore {
         thread.countSpace(reply);
     }
 
+    /**
+     * Reports the bad blocks that scrubs have found, on the device thread. There is no reply if the
+     * device is closed.
+     */
+    @Internal
+    public void knownDamage(Consumer<List<DamagedPage>> reply) {
+        thread.knownDamage(reply);
+    }
+
     /** Returns the latency of the disk's reads and syncs since the previous call. Thread-safe. */
     public ServerLoad.DeviceLatency takeLatency() {
         return thread.core().takeLatency();
@@ -188,8 +198,9 @@ public final class LogStore implements DeviceStore {
     }
 
     /**
-     * Sets the listener for the mirror and page in which a snapshot read has found a damaged block.
-     * No coordinator sees such reads. The listener runs on any thread, and must not block.
+     * Sets the listener for the mirror and page in which any read has found a damaged block, or in
+     * which a repair or a copy may have changed one. The listener runs on any thread, and must not
+     * block.
      */
     public void onDamagedSnapshotRead(ObjIntConsumer<MirrorId> listener) {
         thread.core().onDamagedSnapshotRead(listener);

@@ -11,6 +11,7 @@ import io.ashlar.dataplane.store.log.state.Device;
 import io.ashlar.dataplane.store.log.task.IoTask;
 import io.ashlar.dataplane.store.log.task.IoTaskRunner;
 import io.ashlar.dataplane.store.log.write.SpaceAdmission;
+import io.ashlar.metadata.model.DamagedPage;
 import java.io.IOException;
 import java.lang.ref.Cleaner;
 import java.util.ArrayDeque;
@@ -198,5 +199,9 @@ final class BenchDevice implements IoTaskRunner {
         } catch (IOException e) {
             core.endWithError(task, e);
         }
+    }
+
+    List<DamagedPage> knownDamage() {
+        return core.knownDamage();
     }
 }

@@ -25,6 +25,7 @@ import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.log.format.Superblock;
 import io.ashlar.dataplane.store.log.state.MirrorState;
 import io.ashlar.dataplane.store.log.state.StoredPage;
+import io.ashlar.metadata.model.DamagedPage;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -227,5 +228,29 @@ class DamagedSnapshotsTest {
         disk.flip("log", page.changesAt() * Byte.SIZE);
         open();
         assertCopies(PageImage.UNSURE);
+    }
+
+    @Test
+    void knownDamageFollowsWritesWithoutAnotherScrub() {
+        for (int block : new int[] {REWRITTEN, KEPT}) {
+            disk.flip("log", mirror().map.pageOf(block).at(block) * Byte.SIZE);
+        }
+        scrub();
+        assertEquals(
+                List.of(
+                        damaged(REWRITTEN, 3, DamagedPage.CURRENT),
+                        damaged(KEPT, 0, DamagedPage.CURRENT)),
+                device.knownDamage());
+
+        change(REWRITTEN);
+        change(KEPT);
+        assertEquals(List.of(damaged(KEPT, 0, 3)), device.knownDamage());
+
+        done(new StoreRequest.Drop());
+        assertEquals(List.of(), device.knownDamage());
+    }
+
+    private static DamagedPage damaged(int block, long afterSeq, long throughSeq) {
+        return new DamagedPage(M1, 0, List.of(1L << block), afterSeq, throughSeq);
     }
 }

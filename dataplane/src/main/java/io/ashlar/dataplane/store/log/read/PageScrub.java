@@ -12,8 +12,11 @@ import io.ashlar.dataplane.store.log.state.MirrorState;
 import io.ashlar.dataplane.store.log.state.StoredPage;
 import io.ashlar.dataplane.store.log.task.IoTask;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -43,6 +46,7 @@ final class PageScrub implements IoTask {
     private final Device device;
     private final MirrorState mirror;
     private final int page;
+    private final KnownDamage known;
     private final Consumer<StoreAnswer> reply;
     private final ByteSource disk;
 
@@ -116,10 +120,16 @@ final class PageScrub implements IoTask {
         }
     }
 
-    PageScrub(Device device, MirrorState mirror, int page, Consumer<StoreAnswer> reply) {
+    PageScrub(
+            Device device,
+            MirrorState mirror,
+            int page,
+            KnownDamage known,
+            Consumer<StoreAnswer> reply) {
         this.device = device;
         this.mirror = mirror;
         this.page = page;
+        this.known = known;
         this.reply = reply;
         this.disk = device.log.onDisk().legible();
         List<List<MapPage>> needed = neededVersions(mirror, page);
@@ -155,11 +165,14 @@ final class PageScrub implements IoTask {
         stored.forEach(Stored::repair);
         long bytes = stored.stream().mapToLong(one -> one.read.dataBytes()).sum();
         SortedMap<Long, Long> bad = new TreeMap<>();
+        Map<Integer, Set<Long>> versions = new TreeMap<>();
         for (Stored one : stored) {
             for (int i : one.read.bad()) {
                 bad.putIfAbsent((long) page * Blocks.PER_PAGE + i, one.read.seq(i));
+                versions.computeIfAbsent(i, _ -> new HashSet<>()).add(one.read.seq(i));
             }
         }
+        known.scrubbed(mirror, page, versions);
         reply.accept(
                 bad.isEmpty()
                         ? new StoreAnswer.Verified(bytes)

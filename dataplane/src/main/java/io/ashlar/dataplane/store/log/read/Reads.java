@@ -5,6 +5,8 @@ import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.journal.Cut;
+import io.ashlar.dataplane.journal.JournalRecord;
+import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.file.CachedBytes;
 import io.ashlar.dataplane.store.log.state.BlockMap;
@@ -31,6 +33,7 @@ public final class Reads {
     private final Device device;
     private final LogTail tail;
     private final IoTaskRunner ioTasks;
+    private final KnownDamage known;
     private final Optional<ScatteredReads> scattered;
 
     private volatile ObjIntConsumer<MirrorId> damageListener = (_, _) -> {};
@@ -40,6 +43,7 @@ public final class Reads {
         this.device = device;
         this.tail = tail;
         this.ioTasks = ioTasks;
+        this.known = new KnownDamage(device);
         this.scattered =
                 device.log
                         .batchReader()
@@ -53,7 +57,8 @@ public final class Reads {
             long block = range.first() + i;
             read.add(i, mirror.map.pageOf(block), BlockMap.indexOf(block));
         }
-        start(read, () -> answer(range, read), reply);
+        MirrorId id = mirror.row.id();
+        start(read, () -> reportingDamage(id, answer(range, read)), reply);
     }
 
     private static StoreAnswer answer(BlockRange range, BlockRead read) {
@@ -81,8 +86,28 @@ public final class Reads {
                     .mapToInt(block -> (int) (block / Blocks.PER_PAGE))
                     .distinct()
                     .forEach(page -> damageListener.accept(mirror, page));
+        } else if (answer instanceof StoreAnswer.Image(PageImage image) && hasLostVersion(image)) {
+            damageListener.accept(mirror, image.page());
         }
         return answer;
+    }
+
+    private static boolean hasLostVersion(PageImage image) {
+        return Arrays.stream(image.lostMask()).anyMatch(word -> word != 0);
+    }
+
+    /** Asks for a scrub of the page if a repair or a copy may have changed its bad blocks. */
+    public void appended(MirrorId mirror, JournalRecord record) {
+        if (record instanceof JournalRecord.CopyPage(PageImage image)
+                && (known.has(mirror, image.page()) || hasLostVersion(image))) {
+            damageListener.accept(mirror, image.page());
+        } else if (record instanceof JournalRecord.Repair repair) {
+            damageListener.accept(mirror, (int) (repair.block() / Blocks.PER_PAGE));
+        }
+    }
+
+    public KnownDamage knownDamage() {
+        return known;
     }
 
     /** See {@code LogStore.onDamagedSnapshotRead}. Thread-safe. */
@@ -94,7 +119,8 @@ public final class Reads {
             throws IOException {
         PageImageBuilder builder = new PageImageBuilder(mirror, page, mask);
         BlockRead read = builder.read(device.readable);
-        start(read, () -> builder.answer(read), reply);
+        MirrorId id = mirror.row.id();
+        start(read, () -> reportingDamage(id, builder.answer(read)), reply);
     }
 
     /** Measures the disk's latency with one read, unless such a read is in flight. */
@@ -109,7 +135,7 @@ public final class Reads {
     public void verify(MirrorState mirror, int page, Consumer<StoreAnswer> reply)
             throws IOException {
         tail.flush();
-        PageScrub scrub = new PageScrub(device, mirror, page, reply);
+        PageScrub scrub = new PageScrub(device, mirror, page, known, reply);
         if (scrub.needsIo()) {
             ioTasks.background(scrub);
         } else {
