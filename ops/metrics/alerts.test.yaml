@@ -469,6 +469,7 @@ tests:
   - {series: 'ashlar_cluster_problems{kind="replication-lag"}', values: '1x16 0x2'}
   - {series: 'ashlar_cluster_problems{kind="replication-split-brain"}', values: '1x16 0x2'}
   - {series: 'ashlar_cluster_problems{kind="replication-remote"}', values: '1x16 0x2'}
+  - {series: 'ashlar_cluster_problems{kind="replication-damaged"}', values: '1x16 0x2'}
   promql_expr_test:
   - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
     eval_time: 16m
@@ -476,6 +477,7 @@ tests:
     - {labels: '{alertname="AshlarReplicationLate"}', value: 1}
     - {labels: '{alertname="AshlarSplitBrain"}', value: 1}
     - {labels: '{alertname="AshlarRemoteFailing"}', value: 1}
+    - {labels: '{alertname="AshlarReplicationNeedsAttention"}', value: 1}
   - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
     eval_time: 18m
     exp_samples: []

@@ -129,7 +129,7 @@ groups:
     for: 15m
     labels: {severity: warning}
     annotations:
-      summary: "a repair, resync or flatten cannot finish: {{ $labels.kind }}"
+      summary: "a copy waits for space, or a block is unreadable: {{ $labels.kind }}"
       command: ashlar explain
   - alert: AshlarCopyStalled
     expr: max(ashlar_cluster_problems{kind="copy-stalled"}) > 0
@@ -421,6 +421,15 @@ groups:
     annotations:
       summary: both clusters of a replication group have been its primary
       description: Stop the application at one site, and rejoin there.
+      command: ashlar status
+  - alert: AshlarReplicationNeedsAttention
+    expr: >-
+      max by (kind)
+      (ashlar_cluster_problems{kind=~"replication-no-primary|replication-damaged|replication-point-kept"}) > 0
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: "a replication group has no primary, or one of its sites has lost data: {{ $labels.kind }}"
       command: ashlar status
   - alert: AshlarRemoteFailing
     expr: max(ashlar_cluster_problems{kind="replication-remote"}) > 0

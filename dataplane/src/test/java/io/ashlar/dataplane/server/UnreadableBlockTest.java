@@ -2,6 +2,7 @@ package io.ashlar.dataplane.server;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.id.MirrorId;
@@ -12,8 +13,10 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.MirrorMove;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.UnreadableRange;
+import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -25,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Moves the only mirror of a volume after one of its blocks was corrupted on the disk. */
+/** Corrupts a block on the disk of the only mirror of a volume. */
 @Timeout(180)
 @Tag("long")
 final class UnreadableBlockTest {
@@ -94,5 +97,76 @@ final class UnreadableBlockTest {
         return cluster.client().ask(new Query.ShowStatus()) instanceof Answer.Status status
                 ? Optional.of(status.problems())
                 : Optional.empty();
+    }
+
+    @Test
+    void aBlockThatAReadFindsLostIsReportedAcrossARestartUntilNothingContainsIt(
+            @TempDir Path directory) throws Exception {
+        try (TestCluster cluster = new TestCluster(directory)) {
+            Command create =
+                    new Command.CreateVolume(
+                            UUID.randomUUID(), "db", 2 * MIB, MIB, new VolumePolicy(1, 1));
+            VolumeView view =
+                    assertInstanceOf(Answer.Volume.class, cluster.client().submit(create)).view();
+            MirrorId mirror = view.extents().getLast().mirrors().getFirst();
+            String server = Objects.requireNonNull(view.locations().get(mirror)).server().name();
+            byte[] block = new byte[Blocks.SIZE];
+            new Random(1).nextBytes(block);
+            String inVolume = "4KiB at offset " + BAD;
+            String inSnapshot = inVolume + " of its snapshot with";
+            try (NbdClient client = cluster.connect(server, "db")) {
+                snapshot(cluster, "before");
+                client.write(BAD, block);
+                snapshot(cluster, "with");
+                ServerFiles.corrupt(cluster.device(server).resolve("log"), block);
+                assertThrows(IOException.class, () -> client.read(BAD, Blocks.SIZE));
+            }
+            awaitLost(cluster, view, inVolume, inSnapshot);
+
+            cluster.stop(server);
+            awaitLost(cluster, view);
+            cluster.start(server);
+            awaitLost(cluster, view, inVolume, inSnapshot);
+
+            try (NbdClient client = cluster.connect(server, "db")) {
+                client.write(BAD, block);
+                snapshot(cluster, "after");
+            }
+            awaitLost(cluster, view, inSnapshot);
+            cluster.client().submit(new Command.DeleteSnapshot("db", "with"));
+            awaitLost(cluster, view);
+        }
+    }
+
+    private static void snapshot(TestCluster cluster, String name) throws Exception {
+        cluster.client()
+                .submit(
+                        new Command.PlanSnapshots(
+                                UUID.randomUUID(),
+                                List.of(new Command.WantedSnapshot("db", name)),
+                                0));
+        Await.until(
+                "the snapshot is taken",
+                60,
+                () ->
+                        cluster.client().ask(new Query.ShowVolume("db"))
+                                        instanceof Answer.Volume now
+                                && now.view().snapshots().stream()
+                                        .anyMatch(row -> row.name().equals(name) && row.taken()));
+    }
+
+    private static void awaitLost(TestCluster cluster, VolumeView view, String... ranges)
+            throws Exception {
+        Await.until(
+                "the lost ranges are " + List.of(ranges),
+                60,
+                () ->
+                        cluster.client().ask(new Query.ShowConditions(List.of(view.volume().id())))
+                                        instanceof Answer.Conditions found
+                                && found.conditions().getFirst().faults().stream()
+                                        .map(VolumeFault::subject)
+                                        .filter(subject -> !subject.isEmpty())
+                                        .toList()
+                                        .equals(List.of(ranges)));
     }
 }

@@ -5,6 +5,7 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.NvmeConnection;
@@ -433,9 +434,16 @@ public sealed interface Query {
     /**
      * Asks for the health of at most {@link VolumePages#PAGE} volumes. The answer is {@link
      * Answer.Conditions}.
+     *
+     * @param level the metadata feature level of the caller's version
      */
     @Internal
-    record ShowConditions(List<VolumeId> volumes) implements Query {
+    record ShowConditions(List<VolumeId> volumes, int level) implements Query {
+        /** Asks for all kinds of faults that this version has. */
+        public ShowConditions(List<VolumeId> volumes) {
+            this(volumes, Feature.latestPeerLevel());
+        }
+
         /** Copies the list. */
         public ShowConditions {
             volumes = List.copyOf(volumes);

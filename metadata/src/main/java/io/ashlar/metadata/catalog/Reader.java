@@ -10,6 +10,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.balance.BalanceStatus;
 import io.ashlar.metadata.catalog.health.Health;
 import io.ashlar.metadata.catalog.health.HostHealth;
+import io.ashlar.metadata.catalog.health.ReplicationHealth;
 import io.ashlar.metadata.catalog.query.CoordinatorWork;
 import io.ashlar.metadata.catalog.query.DrillLists;
 import io.ashlar.metadata.catalog.query.JobLists;
@@ -95,7 +96,11 @@ public final class Reader {
             case Query.ListSnapshots q -> SnapshotLists.answer(tables, q);
             case Query.ShowCompression q -> CompressionRule.answer(tables, q);
             case Query.ListReplications q ->
-                    ReplicationRule.answer(tables, q, group.view().clockMillis());
+                    ReplicationRule.answer(
+                            tables,
+                            q,
+                            group.view().clockMillis(),
+                            new ReplicationHealth(new Health(tables, group.view(), Set.of()))::of);
             case Query.ListRemotes _ -> ReplicationRule.remotes(tables);
             case Query.FindSnapshots q -> SnapshotSearch.answer(tables, q);
             case Query.ListSubsystems q -> SubsystemLists.answer(tables, q);

@@ -81,6 +81,8 @@ public enum Feature {
     SNAPSHOT_LABELS(12, 0),
     /** Compressed volumes. To the metadata peers, the setting is a label. */
     COMPRESSION(8, 8),
+    /** Roles of replication, and lost blocks of snapshots, in the conditions of volumes. */
+    REPLICA_HEALTH(14, 0),
     /** Replication to another cluster. */
     REPLICATION(13, 8),
     /** The undelete period, delete protection, and the cluster's settings for deletion. */

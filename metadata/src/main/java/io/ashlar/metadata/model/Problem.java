@@ -43,7 +43,7 @@ public record Problem(String kind, String subject, String message) {
     /** A device of the server is much slower than the others of its class. */
     public static final String SLOW_DEVICE = "slow-device";
 
-    /** A resync or a flatten of the volume cannot finish, because a block is unreadable. */
+    /** No reachable mirror can read a block of the volume, of its snapshots or of its parent. */
     public static final String UNREADABLE = "block-unreadable";
 
     /** A repair, resync or flatten of the volume waits until a device has enough free space. */
@@ -125,6 +125,18 @@ public record Problem(String kind, String subject, String message) {
 
     /** This cluster cannot pull from a remote. The subject is the remote's name. */
     @Internal public static final String REMOTE = "replication-remote";
+
+    /** Neither cluster of a replication group admits clients. The subject is its name. */
+    @Internal public static final String NO_PRIMARY = "replication-no-primary";
+
+    /** A replica has lost blocks. The subject is the name of its group. */
+    @Internal public static final String REPLICA_DAMAGED = "replication-damaged";
+
+    /**
+     * A replica keeps a point, because its primary has lost data. The subject is its first
+     * snapshot.
+     */
+    @Internal public static final String POINT_KEPT = "replication-point-kept";
 
     /** Whether this kind warns of a later outage, while nothing is wrong yet. */
     @Internal

@@ -55,4 +55,15 @@ public record VolumeCondition(
     public VolumeHealth counts() {
         return new VolumeHealth(inSync, outage().isPresent() ? 0 : usable);
     }
+
+    /** Omits the faults that a caller with this feature level could not decode. */
+    public VolumeCondition forLevel(int level) {
+        return new VolumeCondition(
+                volume,
+                inSync,
+                reachable,
+                usable,
+                faults.stream().filter(fault -> fault.kind().level() <= level).toList(),
+                tolerance);
+    }
 }

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  *
  * @param servers the servers concerned, sorted by name
  * @param mirrors the mirrors concerned, for the kinds that say so
- * @param subject the name of the snapshot or master key concerned, if there is one
+ * @param subject the snapshot, master key, replication group or blocks concerned, if any
  */
 @Internal
 public record VolumeFault(
@@ -35,8 +35,12 @@ public record VolumeFault(
         NO_KEY(Verdict.NO, Verdict.NO),
         /** A revert, restore or import has not ended. */
         REWRITE(Verdict.NO, Verdict.NO),
-        /** A resync or a flatten has found a block that no mirror can read. */
+        /** A read, a scrub or a copy has found a block that no reachable mirror can read. */
         UNREADABLE_BLOCK(Verdict.NO, Verdict.YES),
+        /** Its replication group admits clients on neither cluster. */
+        NO_PRIMARY(Verdict.NO, Verdict.NO),
+        /** The other cluster is the primary of its replication group. That is no problem. */
+        REPLICA(Verdict.NO, Verdict.NO),
         /**
          * A mirror on a hung device cannot be removed, because of the minimum of in-sync mirrors.
          */
@@ -47,10 +51,16 @@ public record VolumeFault(
         PARENT_STALE(Verdict.UNKNOWN, Verdict.UNKNOWN),
         /** An override has promoted a mirror of a parent that may lack the snapshot. */
         PARENT_OVERRIDDEN(Verdict.UNKNOWN, Verdict.UNKNOWN),
+        /**
+         * A parent has a lost block. The leader cannot tell whether the clone has overwritten it.
+         */
+        PARENT_DAMAGED(Verdict.UNKNOWN, Verdict.YES),
         /** Reads depend on something that a server has not reported. */
         UNREPORTED(Verdict.UNKNOWN, Verdict.UNKNOWN),
         /** Writes depend on something that a server has not reported. */
         WRITES_UNREPORTED(Verdict.YES, Verdict.UNKNOWN),
+        /** One of its snapshots has a lost block. */
+        SNAPSHOT_DAMAGED(Verdict.YES, Verdict.YES),
         /** The listed in-sync mirrors have lost power, and have not been resynced since. */
         SUSPECT(Verdict.YES, Verdict.YES),
         /** The listed mirrors are on live servers that most other servers cannot reach. */
@@ -64,6 +74,18 @@ public record VolumeFault(
         Kind(Verdict reads, Verdict writes) {
             this.reads = reads;
             this.writes = writes;
+        }
+
+        /** Returns the metadata feature level from which a caller knows this kind. */
+        int level() {
+            return isRole() || this == PARENT_DAMAGED || this == SNAPSHOT_DAMAGED
+                    ? Feature.REPLICA_HEALTH.peerLevel()
+                    : 0;
+        }
+
+        /** Whether clients are refused because of the role of a replication group. */
+        public boolean isRole() {
+            return this == NO_PRIMARY || this == REPLICA;
         }
 
         public Verdict reads() {
@@ -104,7 +126,16 @@ public record VolumeFault(
                             .formatted(subject, where);
             case NO_KEY -> "no reachable server has its master key '" + subject + "'";
             case REWRITE -> "its " + subject + " has not ended";
-            case UNREADABLE_BLOCK -> "no mirror can read one of its blocks";
+            case UNREADABLE_BLOCK, SNAPSHOT_DAMAGED ->
+                    subject.isEmpty()
+                            ? "no mirror can read one of its blocks"
+                            : "no reachable mirror can read " + subject;
+            case PARENT_DAMAGED ->
+                    "no reachable mirror can read " + subject + ", from which it reads";
+            case NO_PRIMARY ->
+                    "neither cluster is the primary of its replication group '" + subject + "'";
+            case REPLICA ->
+                    "the other cluster is the primary of its replication group '" + subject + "'";
             case WAITS_FOR_DEVICE ->
                     "a device of %s hangs, and --min-in-sync forbids continuing without it"
                             .formatted(where);
@@ -137,8 +168,18 @@ public record VolumeFault(
                             .formatted(where, subject.split("@", 2)[0]);
             case NO_KEY -> "add the key to the servers' --master-key file, and reload them";
             case REWRITE -> "see 'ashlar rewrite list'";
-            case UNREADABLE_BLOCK, DEVICE_FULL, TOO_FEW_COPIES ->
-                    "see 'ashlar explain " + volume + "'";
+            case UNREADABLE_BLOCK ->
+                    "bring back any mirror that is down, or overwrite that data from a backup or a replica";
+            case PARENT_DAMAGED ->
+                    "bring back any mirror that is down, or overwrite that data in the clone and run 'ashlar volume flatten %s'"
+                            .formatted(volume);
+            case SNAPSHOT_DAMAGED ->
+                    "bring back any mirror that is down, or delete the damaged snapshots or let them expire";
+            case NO_PRIMARY ->
+                    "run 'ashlar replication promote %s' on the cluster that is to serve it"
+                            .formatted(subject);
+            case REPLICA -> "use one of its snapshots, or promote the group";
+            case DEVICE_FULL, TOO_FEW_COPIES -> "see 'ashlar explain " + volume + "'";
             case WAITS_FOR_DEVICE, HUNG ->
                     "check the disk, and stop " + where + " if the disk does not recover";
             case PARENT_OVERRIDDEN ->
@@ -150,6 +191,14 @@ public record VolumeFault(
             case CUT_OFF ->
                     "check the --peer address, the firewall and the certificate of " + where;
         };
+    }
+
+    /** Describes a fault about lost blocks as a problem. */
+    public Problem asUnreadable(String volume) {
+        return new Problem(
+                Problem.UNREADABLE,
+                volume,
+                "volume '%s' has damaged data: %s; %s".formatted(volume, cause(), remedy(volume)));
     }
 
     private String serverNames() {

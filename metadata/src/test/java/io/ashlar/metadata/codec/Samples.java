@@ -131,6 +131,7 @@ import io.ashlar.metadata.model.VolumeState;
 import io.ashlar.metadata.model.VolumeUsage;
 import io.ashlar.metadata.model.VolumeVersion;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.metadata.model.replication.GroupHealth;
 import io.ashlar.metadata.model.replication.GroupRole;
 import io.ashlar.metadata.model.replication.PeerCall;
 import io.ashlar.metadata.model.replication.ReplicatedVolume;
@@ -906,7 +907,7 @@ public final class Samples {
                                 List.of(DEVICE))),
                 new Ask.Of(new Query.ShowUsage("ci-", "ssd", "4096.3", 20)),
                 new Ask.Of(new Query.ShowVolumeUsage(List.of(VOLUME))),
-                new Ask.Of(new Query.ShowConditions(List.of(VOLUME))),
+                new Ask.Of(new Query.ShowConditions(List.of(VOLUME), 0)),
                 new Ask.Of(new Query.CountOutages()),
                 new Ask.Of(
                         new Query.Heartbeat(
@@ -1411,7 +1412,8 @@ public final class Samples {
                                                         new ReplicationView.Member(
                                                                 "db", 4096, 1, 2, 3)),
                                                 4,
-                                                ReplicationView.Stage.READY)),
+                                                ReplicationView.Stage.READY,
+                                                new GroupHealth(List.of(), "", false))),
                                 "shop",
                                 new ClusterId(ReplicationSamples.ID),
                                 17)),

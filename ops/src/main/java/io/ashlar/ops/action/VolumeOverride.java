@@ -1,5 +1,6 @@
 package io.ashlar.ops.action;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.DeviceId;
@@ -8,6 +9,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Command.OverrideInSync;
 import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Query.ListServers;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
@@ -17,6 +19,8 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.metadata.model.replication.ReplicationRow;
+import io.ashlar.metadata.model.replication.ReplicationView;
 import io.ashlar.ops.report.OverrideReport;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,6 +70,25 @@ public final class VolumeOverride {
                         "mirror %s %s, so the override is refused without --accept-zeros"
                                 .formatted(chosen, defect))
                 .findFirst();
+    }
+
+    /** Names the replica, if the volume is the primary of one. */
+    @Internal
+    public Optional<String> replica() {
+        return Optional.ofNullable(view().volume().labels().get(ReplicationRow.LABEL))
+                .flatMap(group ->
+                        Answers.expect(
+                                        metadata.ask(new Query.ListReplications(group, "", 1)),
+                                        Answer.Replications.class)
+                                .groups()
+                                .stream()
+                                .map(ReplicationView::row)
+                                .filter(row -> row.name().equals(group))
+                                .findAny())
+                .filter(row -> row.state().role().offers() && !row.status().peerCluster().isEmpty())
+                .map(row ->
+                        "the replica at remote '%s' may have writes that mirror %s lacks: 'ashlar replication promote %s --force' there shows the age of its content. After an override, it keeps its last earlier point until you release it"
+                                .formatted(row.remote(), chosen, row.name()));
     }
 
     /**

@@ -7,7 +7,6 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.ReleaseHold;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Hold;
-import io.ashlar.metadata.model.Liveness;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.HoldsReport;
@@ -53,10 +52,7 @@ final class HoldCommands {
                     "Releases the hold of a process that has gone. The snapshot is not deleted, but its schedule may then delete it.")
     void release(
             @Parameters(paramLabel = "ID", description = "The id that 'hold list' shows.") UUID id,
-            @Option(
-                            names = "--force",
-                            description =
-                                    "Releases the hold even while its owner sends heartbeats.")
+            @Option(names = "--force", description = "Releases the hold even while it is active.")
                     boolean force) {
         Hold hold =
                 holds(Optional.empty()).holds().stream()
@@ -70,8 +66,8 @@ final class HoldCommands {
         if (hold.active() && !force) {
             throw new StorageException(
                     ErrorCode.IN_USE,
-                    "%s has sent a heartbeat in the last %d s: wait, or add --force"
-                            .formatted(hold.owner(), Liveness.TIMEOUT.toSeconds()));
+                    "the snapshot is still needed by %s: add --force to release it anyway"
+                            .formatted(hold.owner()));
         }
         session.submit(new ReleaseHold(id), Answer.Done.class);
         session.print(new DoneReport("released", hold.snapshot()));

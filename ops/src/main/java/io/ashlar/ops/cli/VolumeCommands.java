@@ -714,6 +714,7 @@ final class VolumeCommands {
         OverrideReport report =
                 session.withClient(metadata -> {
                     VolumeOverride override = new VolumeOverride(metadata, name, mirror);
+                    override.replica().ifPresent(warnings);
                     if (accept) {
                         return override.accept(operator, reason, acceptZeros);
                     }

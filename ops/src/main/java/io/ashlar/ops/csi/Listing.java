@@ -105,6 +105,7 @@ final class Listing {
     static Volume.Condition condition(VolumePolicy policy, VolumeCondition condition) {
         Volume.Condition mirrors = condition(policy, Optional.of(condition.counts()));
         return condition.faults().stream()
+                .filter(fault -> fault.kind() != VolumeFault.Kind.REPLICA)
                 .filter(fault ->
                         fault.kind().reads() != Verdict.YES || fault.kind().writes() == Verdict.NO)
                 .findFirst()
@@ -118,7 +119,9 @@ final class Listing {
                                             true, fault.cause() + "; I/O fails or is blocked");
                             case UNKNOWN, YES ->
                                     new Volume.Condition(
-                                            mirrors.abnormal(),
+                                            mirrors.abnormal()
+                                                    || fault.kind()
+                                                            == VolumeFault.Kind.PARENT_DAMAGED,
                                             "the state is unknown: " + fault.cause());
                         })
                 .orElse(mirrors);

@@ -300,25 +300,26 @@ final class CauseFindings {
                                         .filter(mirror -> !extent.current().contains(mirror)))
                         .toList();
         return stale.stream()
-                .filter(causes::usable)
-                .findFirst()
-                .map(mirror ->
-                        "'ashlar volume override %s --mirror %s --reason lost' shows what promoting a stale mirror would lose."
-                                .formatted(name, mirror))
-                .or(() ->
-                        stale.stream()
-                                .map(causes::location)
-                                .filter(at -> cluster.online(at.device()))
-                                .findFirst()
-                                .map(at ->
-                                        "start %s, whose stale mirror an override can then promote."
-                                                .formatted(at.server())))
-                .orElse(
-                        view.volume().deleted()
-                                ? "restore the clones of %s from backups, and delete them and its snapshots."
-                                        .formatted(name)
-                                : "restore a backup to a new volume, and delete volume %s."
-                                        .formatted(name));
+                        .filter(causes::usable)
+                        .findFirst()
+                        .map(mirror ->
+                                "'ashlar volume override %s --mirror %s --reason lost' shows what promoting a stale mirror would lose."
+                                        .formatted(name, mirror))
+                        .or(() ->
+                                stale.stream()
+                                        .map(causes::location)
+                                        .filter(at -> cluster.online(at.device()))
+                                        .findFirst()
+                                        .map(at ->
+                                                "start %s, whose stale mirror an override can then promote."
+                                                        .formatted(at.server())))
+                        .orElse(
+                                view.volume().deleted()
+                                        ? "restore the clones of %s from backups, and delete them and its snapshots."
+                                                .formatted(name)
+                                        : "restore a backup to a new volume, and delete volume %s."
+                                                .formatted(name))
+                + DataDiagnosis.otherCopy(view);
     }
 
     /** Whether a mirror on this server was created to replace a retiring one. */

@@ -48,25 +48,18 @@ final class ProblemFindings {
 
     /** The other kinds that are more urgent than a notice. */
     private static final Map<String, Urgency> URGENT =
-            Map.of(
-                    Problem.PARENT_OVERRIDDEN,
-                    Urgency.UNKNOWN,
-                    Problem.UNREADABLE,
-                    Urgency.AT_RISK,
-                    Problem.COPY_STALLED,
-                    Urgency.DEGRADED,
-                    Problem.CERTIFICATE_EXPIRED,
-                    Urgency.AT_RISK,
-                    Problem.HOST_PATHS,
-                    Urgency.DEGRADED,
-                    Problem.HOST_UNAUTHENTICATED,
-                    Urgency.AT_RISK,
-                    Problem.PEER_DOWN,
-                    Urgency.DEGRADED,
-                    Problem.REPLICATION_LAG,
-                    Urgency.DEGRADED,
-                    Problem.SPLIT_BRAIN,
-                    Urgency.AT_RISK);
+            Map.ofEntries(
+                    Map.entry(Problem.PARENT_OVERRIDDEN, Urgency.UNKNOWN),
+                    Map.entry(Problem.UNREADABLE, Urgency.AT_RISK),
+                    Map.entry(Problem.COPY_STALLED, Urgency.DEGRADED),
+                    Map.entry(Problem.CERTIFICATE_EXPIRED, Urgency.AT_RISK),
+                    Map.entry(Problem.HOST_PATHS, Urgency.DEGRADED),
+                    Map.entry(Problem.HOST_UNAUTHENTICATED, Urgency.AT_RISK),
+                    Map.entry(Problem.PEER_DOWN, Urgency.DEGRADED),
+                    Map.entry(Problem.REPLICATION_LAG, Urgency.DEGRADED),
+                    Map.entry(Problem.SPLIT_BRAIN, Urgency.AT_RISK),
+                    Map.entry(Problem.NO_PRIMARY, Urgency.STOPPED),
+                    Map.entry(Problem.REPLICA_DAMAGED, Urgency.AT_RISK));
 
     /** The message of a failed schedule has only the cause. */
     private static final String SCHEDULE_REMEDY =

@@ -79,6 +79,7 @@ final class VolumeCauses {
                                     addCause(new Cause.Locked(key.master()), Urgency.STOPPED));
             case NO_MIRROR, TOO_FEW_COPIES, DEVICE_FULL, SUSPECT, CUT_OFF, HUNG -> {} // by extent
             case REWRITE, UNREADABLE_BLOCK, WRITES_UNREPORTED -> {} // by problem, or in the outlook
+            case NO_PRIMARY, REPLICA, PARENT_DAMAGED, SNAPSHOT_DAMAGED -> {} // by DataDiagnosis
         }
     }
 

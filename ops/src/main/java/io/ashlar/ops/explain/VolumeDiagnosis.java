@@ -74,7 +74,11 @@ public final class VolumeDiagnosis {
         NvmeDiagnosis nvme = new NvmeDiagnosis(view, cluster);
         List<Finding> findings =
                 new ArrayList<>(new CauseFindings(view, condition, cluster).merged());
-        findings.addAll(ProblemFindings.ofVolume(cluster.problems(), name));
+        Stream.concat(
+                        ProblemFindings.ofVolume(cluster.problems(), name).stream(),
+                        DataDiagnosis.of(name, condition).stream())
+                .distinct()
+                .forEach(findings::add);
         SpaceDiagnosis.of(cluster.problems(), name).ifPresent(findings::add);
         findings.addAll(BackupDiagnosis.of(cluster.problems(), name));
         nvme.finding().ifPresent(findings::add);

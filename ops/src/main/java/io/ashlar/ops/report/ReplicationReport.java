@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.model.replication.GroupHealth;
 import io.ashlar.metadata.model.replication.GroupRole;
 import io.ashlar.metadata.model.replication.PointTransfer;
 import io.ashlar.metadata.model.replication.ReplicationRow;
@@ -23,7 +24,8 @@ public record ReplicationReport(
         @JsonPropertyDescription("`primary`, `demoted`, `replica` or `promoting`.") String role,
         @JsonPropertyDescription("The role of the other cluster at the last contact.")
                 Optional<String> remoteRole,
-        @JsonPropertyDescription("`ok`, `starting`, `late`, `failing` or `split-brain`.")
+        @JsonPropertyDescription(
+                        "`ok`, `starting`, `late`, `failing`, `damaged`, `no-primary` or `split-brain`.")
                 String state,
         long generation,
         String every,
@@ -100,13 +102,15 @@ public record ReplicationReport(
                 view.members().stream().map(ReplicationView.Member::name).toList(),
                 row.state().role().toString(),
                 status.peerRole().map(GroupRole::toString),
-                state(row, nowMillis),
+                state(row, view.health(), nowMillis),
                 row.state().generation(),
                 row.settings().every().toString(),
                 row.settings().keep(),
                 Optional.of(row.lagMillis(nowMillis) / 1000)
                         .filter(_ -> status.syncedMillis() != 0),
-                Optional.of(status.failure()).filter(text -> !text.isEmpty()),
+                Optional.of(status.failure())
+                        .filter(text -> !text.isEmpty())
+                        .or(view.health()::defect),
                 cursor.map(PointTransfer.Cursor::doneBytes),
                 cursor.map(PointTransfer.Cursor::totalBytes),
                 status.lastBytes(),
@@ -119,12 +123,18 @@ public record ReplicationReport(
                         .toList());
     }
 
-    private static String state(ReplicationRow row, long nowMillis) {
+    private static String state(ReplicationRow row, GroupHealth health, long nowMillis) {
         if (row.isSplit()) {
             return "split-brain";
         }
-        if (!row.status().failure().isEmpty()) {
+        if (!health.lost().isEmpty()) {
+            return "damaged";
+        }
+        if (!row.status().failure().isEmpty() || !health.outage().isEmpty()) {
             return "failing";
+        }
+        if (row.lacksPrimary()) {
+            return "no-primary";
         }
         return row.isLate(nowMillis)
                 ? "late"

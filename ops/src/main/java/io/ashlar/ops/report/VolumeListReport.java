@@ -31,7 +31,11 @@ public record VolumeListReport(List<Row> volumes, Optional<String> next) impleme
                 return state;
             }
             String note;
-            if (!condition.readable().equals("yes")) {
+            if (List.of("replica", "no-primary").contains(condition.causes().getFirst())) {
+                note = condition.causes().getFirst().replace('-', ' ');
+            } else if (condition.causes().getFirst().equals("parent-damaged")) {
+                note = "parent damaged";
+            } else if (!condition.readable().equals("yes")) {
                 note = condition.readable().equals("no") ? "read errors" : "I/O unknown";
             } else if (condition.writable().equals("no")) {
                 note = condition.causes().contains("device-full") ? "no space" : "writes wait";

@@ -6,6 +6,8 @@ import { HEALTH } from './words.js';
 /** Returns the state of the mirrors, unless clients are worse off than it suggests. */
 export function healthOf({ health, condition: { readable, writable, causes } }) {
   if (health !== 'unavailable' && causes.length) {
+    if (causes[0] === 'replica') return health === 'healthy' ? { ...HEALTH.healthy, word: 'replica' } : HEALTH[health] ?? HEALTH.unknown;
+    if (causes[0] === 'no-primary') return { word: 'no primary', urgency: 'stopped' };
     if (readable === 'no') return { word: causes.includes('rewrite') ? 'rewriting' : 'read errors', urgency: 'stopped' };
     if (writable === 'no') return { word: 'not writable', urgency: 'stopped' };
     if (readable === 'unknown') return HEALTH.unknown;

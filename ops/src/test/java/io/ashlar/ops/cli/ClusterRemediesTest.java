@@ -73,6 +73,7 @@ class ClusterRemediesTest extends Remedies {
                         VolumeRemediesTest.class,
                         ServerRemediesTest.class,
                         HostRemediesTest.class,
+                        LostBlockRemediesTest.class,
                         ReplicationRemediesTest.class,
                         ClusterRemediesTest.class)
                 .flatMap(tests -> Stream.of(tests.getDeclaredMethods()))

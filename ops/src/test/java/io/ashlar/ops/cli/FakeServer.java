@@ -7,6 +7,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.DamagedPage;
 import io.ashlar.metadata.model.DeviceChecks;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.HostSubsystem;
@@ -44,6 +45,7 @@ final class FakeServer {
     final List<Disk> disks = new ArrayList<>();
     final Set<MasterId> keys = new HashSet<>();
     final Set<MirrorId> suspects = new HashSet<>();
+    final List<DamagedPage> damaged = new ArrayList<>();
     private final UUID identity = UUID.randomUUID();
     HostPort address;
     long nonce;
@@ -112,7 +114,8 @@ final class FakeServer {
                 new DeviceChecks(
                         devices(),
                         disks.stream().filter(disk -> disk.hung).map(disk -> disk.id).toList(),
-                        suspects.stream().sorted().toList());
+                        suspects.stream().sorted().toList(),
+                        damaged);
         List<ServerReport.Unreached> unreached =
                 all.stream()
                         .filter(other -> other.firewalled && !firewalled)

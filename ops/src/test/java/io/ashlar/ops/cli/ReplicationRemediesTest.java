@@ -1,12 +1,22 @@
 package io.ashlar.ops.cli;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.DamagedPage;
+import io.ashlar.metadata.model.Liveness;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.replication.GroupRole;
+import io.ashlar.metadata.model.replication.KeptPoint;
 import io.ashlar.metadata.model.replication.PeerCall;
 import io.ashlar.metadata.table.Schema;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -70,5 +80,105 @@ class ReplicationRemediesTest extends Remedies {
         finding("explain", "has a split brain").run("replication rejoin").assertGone();
         assertContains(ashlar(1, "volume publish db --node n"), "is not the primary");
         assertContains(ashlar(1, "replication promote shop --force"), "--accept-loss");
+    }
+
+    private void becomeReplica() {
+        connect();
+        hear(GroupRole.PRIMARY);
+        ashlar("replication rejoin shop");
+    }
+
+    private void assertRefusesClients(String cause) throws IOException {
+        JsonNode condition = json(0, "volume list").at("/volumes/0/condition");
+        assertEquals(
+                List.of("no", "no", cause),
+                Stream.of("/readable", "/writable", "/causes/0")
+                        .map(at -> condition.at(at).asText())
+                        .toList());
+    }
+
+    @Test
+    @Covers(faults = VolumeFault.Kind.NO_PRIMARY, problems = Problem.NO_PRIMARY)
+    void aDemotedGroupIsAProblemUntilOneSideIsPromoted() throws IOException {
+        connect();
+        hear(GroupRole.REPLICA);
+        ashlar("replication demote shop");
+        assertRefusesClients("no-primary");
+        assertContains(ashlar("explain db"), "volume db: stopped");
+        assertContains(ashlar("replication list"), "no-primary");
+        finding("status", "has no primary").run("replication promote").assertGone();
+        assertHealthy();
+    }
+
+    @Test
+    @Covers(faults = VolumeFault.Kind.REPLICA)
+    void aReplicaRefusesClientsAndIsNoProblemWhileItHasAPrimary() throws IOException {
+        becomeReplica();
+        assertRefusesClients("replica");
+        finding("explain db", "it is a replica").await();
+        assertHealthy();
+
+        hear(GroupRole.DEMOTED);
+        assertRefusesClients("no-primary");
+        assertContains(ashlar("status"), "has no primary");
+    }
+
+    @Test
+    @Covers(problems = Problem.REPLICA_DAMAGED)
+    void aReplicaWithLostBlocksOrWithoutMirrorsIsNotOk() {
+        becomeReplica();
+        site.view("db")
+                .locations()
+                .forEach((mirror, at) ->
+                        site.change(
+                                at.server().name(),
+                                server ->
+                                        server.damaged.add(
+                                                new DamagedPage(
+                                                        mirror,
+                                                        0,
+                                                        List.of(1L),
+                                                        0,
+                                                        DamagedPage.CURRENT))));
+        assertContains(ashlar("replication list"), "damaged");
+        assertContains(
+                ashlar(1, "replication promote shop --force"), "no reachable mirror can read");
+        finding("explain", "the replica of group 'shop' has blocks")
+                .perform(
+                        "fetches them again", _ -> site.changeAll(server -> server.damaged.clear()))
+                .assertGone();
+        assertHealthy();
+
+        site.stop("server-1", "server-2", "server-3");
+        assertContains(ashlar("replication show shop"), "failing", "'db' is unavailable");
+    }
+
+    @Test
+    void theAdviceOnAnOverrideNamesTheReplica() {
+        connect();
+        hear(GroupRole.REPLICA);
+        site.stop("server-3");
+        site.write("db", 4096);
+        site.stop("server-1", "server-2");
+        site.start("server-3");
+        Advice advice =
+                finding("explain db", "the other cluster may have newer data")
+                        .run("replication show");
+        assertContains(ashlar(1, advice.command("volume override")), "the replica at remote 'dr'");
+    }
+
+    @Test
+    @Covers(problems = Problem.POINT_KEPT)
+    void aKeptPointStaysUntilItIsReleased() {
+        connect();
+        ashlar("snapshot create db@point-1");
+        site.accept(
+                new Command.HoldSnapshot(
+                        KeptPoint.LOST_WRITES.hold(
+                                site.view("db").snapshots().getFirst().key(), "shop"),
+                        false));
+        site.pass(Liveness.TIMEOUT.multipliedBy(2));
+        assertContains(ashlar("hold list"), "active");
+        finding("status", "db@point-1 is kept").run("hold release").assertGone();
     }
 }

@@ -175,7 +175,9 @@ public final class ClusterHealth {
         if (condition.fault(VolumeFault.Kind.TOO_FEW_COPIES).isPresent()) {
             belowMinCopies.add(volume);
         }
-        if (condition.writable() == Verdict.NO
+        if (condition.faults().stream()
+                        .map(VolumeFault::kind)
+                        .anyMatch(kind -> kind.writes() == Verdict.NO && !kind.isRole())
                 && condition.fault(VolumeFault.Kind.REWRITE).isEmpty()) {
             unwritable++;
         }

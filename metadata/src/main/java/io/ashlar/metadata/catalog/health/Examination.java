@@ -9,6 +9,8 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.FailureTolerance;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.UnreadableRange;
 import io.ashlar.metadata.model.Verdict;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeFault;
@@ -44,11 +46,11 @@ final class Examination {
 
     VolumeCondition run() {
         volume.extents().forEach(id -> examine(health.tables().extents().get(id).orElseThrow()));
-        if (health.hasUnreadableBlock(volume.id())) {
-            add(VolumeFault.Kind.UNREADABLE_BLOCK, List.of());
-        }
+
         Dependency needs = health.parents().of(volume.origin()).and(health.keys().of(volume));
         List<VolumeFault> faults = new ArrayList<>(needs.faults());
+        addLostBlocks(faults);
+        ReplicationHealth.roleFault(health.tables(), volume.id()).ifPresent(faults::add);
         RewriteRow.describe(volume)
                 .ifPresent(what ->
                         faults.add(VolumeFault.of(VolumeFault.Kind.REWRITE, List.of(), what)));
@@ -62,6 +64,35 @@ final class Examination {
                 usable,
                 faults,
                 needs.margin().filter(_ -> marginsKnown).map(this::tolerance));
+    }
+
+    private void addLostBlocks(List<VolumeFault> faults) {
+        List<UnreadableRange> lost = health.lost().of(volume);
+        if (!lost.isEmpty() || health.hasUnreadableBlock(volume.id())) {
+            faults.add(
+                    VolumeFault.of(
+                            VolumeFault.Kind.UNREADABLE_BLOCK,
+                            List.of(),
+                            lost.isEmpty() ? "" : LostBlocks.describe(lost)));
+        }
+        List<SnapshotRow> snapshots = health.lost().snapshotsOf(volume.id());
+        if (!snapshots.isEmpty()) {
+            faults.add(
+                    VolumeFault.of(
+                            VolumeFault.Kind.SNAPSHOT_DAMAGED,
+                            List.of(),
+                            "%s of its snapshot %s%s"
+                                    .formatted(
+                                            LostBlocks.describe(
+                                                    health.lost().of(snapshots.getFirst())),
+                                            snapshots.getFirst().name(),
+                                            snapshots.size() == 1
+                                                    ? ""
+                                                    : ", and blocks of %s more up to %s"
+                                                            .formatted(
+                                                                    snapshots.size() - 1,
+                                                                    snapshots.getLast().name()))));
+        }
     }
 
     private FailureTolerance tolerance(Margin needs) {

@@ -28,6 +28,7 @@ public final class Health {
     private final Machines machines;
     private final Parents parents;
     private final Keys keys;
+    private final LostBlocks lost;
     private final FreeSpace space;
     private final Set<VolumeId> withUnreadableBlock = new HashSet<>();
 
@@ -42,7 +43,8 @@ public final class Health {
         this.peersDown = peersDown;
         this.states = new MirrorStates(tables, leader);
         this.machines = new Machines(tables, states.availability(), leader.peers(), peersDown);
-        this.parents = new Parents(tables, states, machines);
+        this.lost = new LostBlocks(tables, leader, states);
+        this.parents = new Parents(tables, states, machines, lost);
         this.keys = new Keys(leader.reports(), machines);
         this.space = new FreeSpace(tables, leader);
         for (ServerReport report : leader.reports().values()) {
@@ -66,6 +68,7 @@ public final class Health {
                 query.volumes().stream()
                         .flatMap(id -> tables.volumes().get(id).stream())
                         .map(this::of)
+                        .map(condition -> condition.forLevel(query.level()))
                         .toList());
     }
 
@@ -100,6 +103,10 @@ public final class Health {
 
     Parents parents() {
         return parents;
+    }
+
+    LostBlocks lost() {
+        return lost;
     }
 
     Keys keys() {

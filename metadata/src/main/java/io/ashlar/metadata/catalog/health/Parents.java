@@ -9,6 +9,7 @@ import io.ashlar.metadata.model.FailureTolerance;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.UnreadableRange;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.table.TablesView;
 import java.util.HashMap;
@@ -26,13 +27,16 @@ final class Parents {
     private final TablesView tables;
     private final MirrorStates states;
     private final Machines machines;
+    private final LostBlocks lost;
+    private final Map<SnapshotKey, Boolean> damaged = new HashMap<>();
     private final Map<SnapshotKey, Dependency> examined = new HashMap<>();
     private final Map<SnapshotKey, Boolean> overridden = new HashMap<>();
 
-    Parents(TablesView tables, MirrorStates states, Machines machines) {
+    Parents(TablesView tables, MirrorStates states, Machines machines, LostBlocks lost) {
         this.tables = tables;
         this.states = states;
         this.machines = machines;
+        this.lost = lost;
     }
 
     /** Returns the state of a parent snapshot and of its ancestors. */
@@ -70,6 +74,21 @@ final class Parents {
         return found;
     }
 
+    /** Whether a snapshot or an ancestor has a lost block. */
+    boolean isDamaged(SnapshotKey key) {
+        Boolean found = damaged.get(key);
+        if (found == null) {
+            SnapshotRow snapshot = tables.snapshots().get(key).orElseThrow();
+            found =
+                    !lost.of(snapshot).isEmpty()
+                            || snapshot.origin()
+                                    .filter(parent -> isDamaged(parent.key()))
+                                    .isPresent();
+            damaged.put(key, found);
+        }
+        return found;
+    }
+
     private Dependency examine(SnapshotRow snapshot) {
         String name =
                 VolumeNames.of(tables, tables.volumes().get(snapshot.volume()).orElseThrow())
@@ -77,7 +96,21 @@ final class Parents {
                         + snapshot.name();
         return snapshot.cuts().stream()
                 .map(cut -> examine(cut, name))
-                .reduce(Dependency.NONE, Dependency::and);
+                .reduce(Dependency.NONE, Dependency::and)
+                .and(damage(snapshot, name));
+    }
+
+    private Dependency damage(SnapshotRow snapshot, String name) {
+        List<UnreadableRange> ranges = lost.of(snapshot);
+        return ranges.isEmpty()
+                ? Dependency.NONE
+                : new Dependency(
+                        List.of(
+                                VolumeFault.of(
+                                        VolumeFault.Kind.PARENT_DAMAGED,
+                                        List.of(),
+                                        LostBlocks.describe(ranges) + " of snapshot " + name)),
+                        Dependency.NONE.margin());
     }
 
     private Dependency examine(ExtentCut cut, String name) {

@@ -4,7 +4,10 @@ import io.ashlar.common.config.ShellWord;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.catalog.health.Health;
 import io.ashlar.metadata.catalog.health.HostHealth;
+import io.ashlar.metadata.catalog.health.LostBlockProblems;
+import io.ashlar.metadata.catalog.health.ReplicationProblems;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.CopyTargets;
 import io.ashlar.metadata.catalog.rules.CopyTargets.Choice;
@@ -126,7 +129,9 @@ public final class Problems {
         problems.addAll(InterruptedRewrites.find(tables, leader));
         problems.addAll(ScheduleProblems.find(tables, leader.nowMillis()));
 
-        problems.addAll(ReplicationProblems.find(tables, leader.clockMillis()));
+        Health health = new Health(tables, leader, Set.of());
+        problems.addAll(LostBlockProblems.find(health));
+        problems.addAll(ReplicationProblems.find(health));
         problems.addAll(CertificateProblems.find(tables, leader));
         problems.addAll(TokenExpiry.find(tables, leader.clockMillis()));
         problems.addAll(FillingDevices.find(tables, leader));

@@ -9,6 +9,7 @@ import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.replication.KeptPoint;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,7 +133,9 @@ public final class HoldRule {
                                 Hold.Kind.PROCESS,
                                 row.id().toString(),
                                 row.owner(),
-                                nowMillis.stream().anyMatch(row::active)));
+                                nowMillis.stream()
+                                        .anyMatch(now ->
+                                                row.active(now) || KeptPoint.isReasonFor(row))));
             }
         }
         if (!snapshot.deleted() && JobRule.owns(tables, snapshot)) {

@@ -10,6 +10,7 @@ import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.replication.GroupHealth;
 import io.ashlar.metadata.model.replication.GroupRole;
 import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.metadata.model.replication.ReplicatedVolume;
@@ -23,13 +24,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** Lookups and checks on replication groups, shared by planning, applying and queries. */
 public final class ReplicationRule {
     private static final int MAX_PAGE = 500;
 
-    /** A page ends after this many extents, which bounds its size. */
+    /** A page ends after this many extents and lost ranges, which bounds its size. */
     private static final int MAX_PAGE_EXTENTS = 8192;
 
     private ReplicationRule() {}
@@ -227,7 +229,11 @@ public final class ReplicationRule {
         return RewriteRule.busy(tables, volume.id());
     }
 
-    public static Answer answer(TablesView tables, Query.ListReplications q, long nowMillis) {
+    public static Answer answer(
+            TablesView tables,
+            Query.ListReplications q,
+            long nowMillis,
+            Function<ReplicationRow, GroupHealth> health) {
         int most = Math.clamp(q.most(), 1, MAX_PAGE);
         List<ReplicationView> views = new ArrayList<>();
         String first = q.after().compareTo(q.prefix()) < 0 ? q.prefix() : q.after() + " ";
@@ -248,7 +254,9 @@ public final class ReplicationRule {
                             row,
                             volumes.stream().map(volume -> member(tables, volume)).toList(),
                             losses(tables, row),
-                            stage(tables, row)));
+                            stage(tables, row),
+                            health.apply(row)));
+            extents += views.getLast().health().lost().size();
             extents += volumes.stream().mapToInt(volume -> volume.extents().size()).sum();
         }
         return new Answer.Replications(views, next, tables.cluster().id().orElseThrow(), nowMillis);

@@ -2,6 +2,7 @@ package io.ashlar.metadata.model.replication;
 
 import io.ashlar.common.id.VolumeId;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -78,6 +79,19 @@ public record ReplicationRow(
     public boolean isLate(long nowMillis) {
         long period = settings.every().seconds() * 1000;
         return lagMillis(nowMillis) > Math.max(3 * period, period + GRACE_MILLIS);
+    }
+
+    /** Whether neither cluster admits clients, as far as this one knows. */
+    public boolean lacksPrimary() {
+        return switch (state.role()) {
+            case PRIMARY -> false;
+            case DEMOTED, PROMOTING -> !status.peerRole().equals(Optional.of(GroupRole.PRIMARY));
+            // A remote that is promoting itself reports the gap, and may have finished since.
+            case REPLICA ->
+                    status.peerRole()
+                            .filter(role -> role == GroupRole.DEMOTED || role == GroupRole.REPLICA)
+                            .isPresent();
+        };
     }
 
     /** Whether both clusters may have writes that the other lacks. */

@@ -9,7 +9,7 @@ import java.util.List;
  * @param pending the progress of the pending snapshots
  */
 public record ReplicationView(
-        ReplicationRow row, List<Member> members, long losses, Stage pending) {
+        ReplicationRow row, List<Member> members, long losses, Stage pending, GroupHealth health) {
 
     /** How far snapshots are. */
     public enum Stage {

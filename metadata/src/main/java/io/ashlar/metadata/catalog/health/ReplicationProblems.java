@@ -1,6 +1,10 @@
-package io.ashlar.metadata.catalog.query;
+package io.ashlar.metadata.catalog.health;
 
+import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.replication.KeptPoint;
 import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.table.Schema;
@@ -14,12 +18,14 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Describes the replication groups and remotes that would not protect their volumes now. */
-final class ReplicationProblems {
+public final class ReplicationProblems {
     private static final int MAX_LISTED = 10;
 
     private ReplicationProblems() {}
 
-    static List<Problem> find(TablesView tables, long nowMillis) {
+    public static List<Problem> find(Health health) {
+        TablesView tables = health.tables();
+        long nowMillis = health.leader().clockMillis();
         List<ReplicationRow> groups = tables.table(Schema.REPLICATIONS).rows();
         List<Problem> problems = new ArrayList<>();
         groups.stream()
@@ -32,6 +38,25 @@ final class ReplicationProblems {
                 .sorted(Comparator.comparingLong(row -> -row.lagMillis(nowMillis)))
                 .limit(MAX_LISTED)
                 .forEach(row -> problems.add(late(tables, row, nowMillis)));
+        groups.stream()
+                .filter(row -> row.lacksPrimary() && !row.isSplit())
+                .limit(MAX_LISTED)
+                .forEach(row -> problems.add(withoutPrimary(row)));
+        ReplicationHealth data = new ReplicationHealth(health);
+        groups.stream()
+                .filter(row -> !row.state().role().offers() && !data.lost(row).isEmpty())
+                .limit(MAX_LISTED)
+                .forEach(row -> problems.add(damaged(row)));
+        tables.holds().rows().stream()
+                .filter(KeptPoint::isReasonFor)
+                .flatMap(hold ->
+                        tables
+                                .snapshots()
+                                .get(hold.snapshot())
+                                .map(snapshot -> kept(tables, hold, snapshot))
+                                .stream())
+                .limit(MAX_LISTED)
+                .forEach(problems::add);
         Set<String> missing =
                 groups.stream()
                         .map(ReplicationRow::remote)
@@ -61,6 +86,37 @@ final class ReplicationProblems {
     private static Optional<String> withoutRunner(TablesView tables) {
         return Optional.of("no runner is alive; start 'ashlar runner'")
                 .filter(_ -> tables.runners().rows().isEmpty());
+    }
+
+    private static Problem withoutPrimary(ReplicationRow row) {
+        return new Problem(
+                Problem.NO_PRIMARY,
+                row.name(),
+                "replication group '%s' has no primary, so both clusters refuse its clients: run 'ashlar replication promote %s' on the one that is to serve them"
+                        .formatted(row.name(), row.name()));
+    }
+
+    private static Problem damaged(ReplicationRow row) {
+        return new Problem(
+                Problem.REPLICA_DAMAGED,
+                row.name(),
+                "the replica of group '%s' has blocks that no reachable mirror can read: %s"
+                        .formatted(
+                                row.name(),
+                                row.state().reverts()
+                                        ? "if they stop its promotion, clone its newest point with 'ashlar replication test %s'"
+                                                .formatted(row.name())
+                                        : "the next transfer fetches them again; if this lasts, run 'ashlar status' at remote '%s'"
+                                                .formatted(row.remote())));
+    }
+
+    private static Problem kept(TablesView tables, HoldRow hold, SnapshotRow snapshot) {
+        String name = Views.name(tables, snapshot.volume()) + "@" + snapshot.name();
+        return new Problem(
+                Problem.POINT_KEPT,
+                name,
+                "%s is kept by %s: copy what you need from it, and then give it up with 'ashlar hold release %s --force'"
+                        .formatted(name, hold.owner(), hold.id()));
     }
 
     private static Problem split(ReplicationRow row) {

@@ -1,0 +1,158 @@
+package io.ashlar.metadata.catalog.health;
+
+import io.ashlar.common.block.Blocks;
+import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.catalog.rules.ExtentMembers;
+import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.MirrorStates;
+import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.model.DamagedPage;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.SnapshotKey;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.UnreadableRange;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.IntToLongFunction;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the blocks that are known to be bad on every reachable in-sync mirror. Its cost follows the
+ * damage that the servers report, and not the number of volumes.
+ */
+final class LostBlocks {
+
+    /** An extent, and the reports for each of its reachable in-sync mirrors. */
+    private record Damaged(ExtentRow extent, List<List<DamagedPage>> mirrors) {}
+
+    private final TablesView tables;
+    private final Map<VolumeId, List<Damaged>> volumes = new TreeMap<>();
+    private final Map<SnapshotKey, List<UnreadableRange>> examined = new HashMap<>();
+
+    LostBlocks(TablesView tables, LeaderView leader, MirrorStates states) {
+        this.tables = tables;
+        Map<MirrorId, List<DamagedPage>> reported =
+                leader.reports().values().stream()
+                        .flatMap(report -> report.load().deviceChecks().stream())
+                        .flatMap(checks -> checks.damaged().stream())
+                        .collect(Collectors.groupingBy(DamagedPage::mirror));
+        List<ExtentRow> extents =
+                reported.keySet().stream()
+                        .flatMap(mirror -> tables.locations().get(mirror).stream())
+                        .map(LocationRow::extent)
+                        .distinct()
+                        .flatMap(id -> tables.extents().get(id).stream())
+                        .sorted(Comparator.comparingInt(ExtentRow::index))
+                        .toList();
+        for (ExtentRow extent : extents) {
+            List<List<DamagedPage>> mirrors =
+                    ExtentMembers.of(tables, states, extent).reachable().stream()
+                            .map(at -> reported.getOrDefault(at.mirror(), List.of()))
+                            .toList();
+            if (!mirrors.isEmpty() && mirrors.stream().noneMatch(List::isEmpty)) {
+                volumes.computeIfAbsent(extent.volume(), _ -> new ArrayList<>())
+                        .add(new Damaged(extent, mirrors));
+            }
+        }
+    }
+
+    /** Returns the volumes that may have a lost block, also in a snapshot. */
+    Set<VolumeId> candidates() {
+        return volumes.keySet();
+    }
+
+    /** Returns the lost ranges of a volume's present content, in order. None crosses a page. */
+    List<UnreadableRange> of(VolumeRow volume) {
+        return volume.deleted() ? List.of() : ranges(volume.id(), _ -> DamagedPage.CURRENT);
+    }
+
+    /** Returns the lost ranges of a snapshot, without those that it inherits. */
+    List<UnreadableRange> of(SnapshotRow snapshot) {
+        return examined.computeIfAbsent(
+                snapshot.key(),
+                _ ->
+                        ranges(
+                                snapshot.volume(),
+                                extent ->
+                                        extent < snapshot.cuts().size()
+                                                ? snapshot.cuts().get(extent).seq()
+                                                : 0));
+    }
+
+    /** Returns those of a volume's snapshots that have a name and a lost block. */
+    List<SnapshotRow> snapshotsOf(VolumeId volume) {
+        return volumes.containsKey(volume)
+                ? Views.namedSnapshots(tables, volume).stream()
+                        .filter(row -> !of(row).isEmpty())
+                        .toList()
+                : List.of();
+    }
+
+    private List<UnreadableRange> ranges(VolumeId id, IntToLongFunction seqOfExtent) {
+        List<UnreadableRange> ranges = new ArrayList<>();
+        for (Damaged damaged : volumes.getOrDefault(id, List.of())) {
+            VolumeRow volume = tables.volumes().get(id).orElseThrow();
+            int index = damaged.extent.index();
+            long seq = seqOfExtent.applyAsLong(index);
+            List<Map<Integer, BitSet>> mirrors =
+                    damaged.mirrors.stream().map(pages -> badAt(pages, seq)).toList();
+            mirrors.getFirst()
+                    .forEach((page, lost) -> {
+                        mirrors.forEach(other -> lost.and(other.getOrDefault(page, new BitSet())));
+                        addRuns(
+                                volume,
+                                index * volume.extentBytes()
+                                        + (long) page * Blocks.PER_PAGE * Blocks.SIZE,
+                                lost,
+                                ranges);
+                    });
+        }
+        return ranges;
+    }
+
+    private static Map<Integer, BitSet> badAt(List<DamagedPage> pages, long seq) {
+        Map<Integer, BitSet> bad = new TreeMap<>();
+        pages.stream()
+                .filter(page -> page.affects(seq))
+                .forEach(page ->
+                        bad.computeIfAbsent(page.page(), _ -> new BitSet()).or(page.blocks()));
+        return bad;
+    }
+
+    private static void addRuns(
+            VolumeRow volume, long pageOffset, BitSet lost, List<UnreadableRange> ranges) {
+        int first = lost.nextSetBit(0);
+        while (first >= 0) {
+            int end = lost.nextClearBit(first);
+            long offset = pageOffset + (long) first * Blocks.SIZE;
+            long length = Math.min((long) (end - first) * Blocks.SIZE, volume.sizeBytes() - offset);
+            if (length > 0) {
+                ranges.add(new UnreadableRange(volume.id(), offset, length, false));
+            }
+            first = lost.nextSetBit(end);
+        }
+    }
+
+    /** Names the first of some ranges, and counts the others. */
+    static String describe(List<UnreadableRange> ranges) {
+        int more = ranges.size() - 1;
+        return "%s at offset %s%s"
+                .formatted(
+                        new ByteSize(ranges.getFirst().length()),
+                        ranges.getFirst().offset(),
+                        more == 0
+                                ? ""
+                                : " and " + more + (more == 1 ? " more range" : " more ranges"));
+    }
+}

@@ -1,0 +1,71 @@
+package io.ashlar.ops.explain;
+
+import io.ashlar.metadata.model.VolumeCondition;
+import io.ashlar.metadata.model.VolumeFault;
+import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.metadata.model.replication.ReplicationRow;
+import java.util.List;
+import java.util.Optional;
+
+/** Writes the findings on a volume's lost blocks and on its replication group. */
+final class DataDiagnosis {
+
+    private DataDiagnosis() {}
+
+    /** Uses the condition, because the leader's problems name only the first volumes. */
+    static List<Finding> of(String volume, VolumeCondition condition) {
+        boolean replica = condition.fault(VolumeFault.Kind.REPLICA).isPresent();
+        return condition.faults().stream()
+                .flatMap(fault -> findings(volume, fault, replica).stream())
+                .toList();
+    }
+
+    private static List<Finding> findings(String volume, VolumeFault fault, boolean replica) {
+        if (fault.kind() == VolumeFault.Kind.UNREADABLE_BLOCK && replica) {
+            return List.of(
+                    new Finding(
+                            Urgency.AT_RISK,
+                            "a block is unreadable",
+                            fault.cause(),
+                            "The next transfer fetches it again.",
+                            ""));
+        }
+        return switch (fault.kind()) {
+            case UNREADABLE_BLOCK, PARENT_DAMAGED, SNAPSHOT_DAMAGED ->
+                    // Without a subject, only a blocked copy knows the block, and its problem names
+                    // it.
+                    fault.subject().isEmpty()
+                            ? List.of()
+                            : ProblemFindings.ofVolume(List.of(fault.asUnreadable(volume)), volume);
+            case NO_PRIMARY ->
+                    List.of(
+                            new Finding(
+                                    Urgency.STOPPED,
+                                    "clients are refused on both clusters",
+                                    fault.cause(),
+                                    "",
+                                    Count.sentence(fault.remedy(volume))));
+            case REPLICA ->
+                    List.of(
+                            new Finding(
+                                    Urgency.NOTICE,
+                                    "it is a replica, so clients are refused",
+                                    fault.cause(),
+                                    "Its points can be read and cloned.",
+                                    ""));
+            default -> List.of();
+        };
+    }
+
+    /**
+     * Returns a sentence to append to advice that gives up data; empty unless the volume is
+     * replicated.
+     */
+    static String otherCopy(VolumeView view) {
+        return Optional.ofNullable(view.volume().labels().get(ReplicationRow.LABEL))
+                .map(group ->
+                        " First see 'ashlar replication show %s': the volume is replicated, and the other cluster may have newer data."
+                                .formatted(group))
+                .orElse("");
+    }
+}
