@@ -60,6 +60,13 @@ public record ChangeList(List<ChangedRange> ranges, long next) {
                 (mine, theirs) -> mine == theirs ? Kind.UNLISTED : mine);
     }
 
+    /** Omits the bytes before an offset. */
+    ChangeList from(long offset) {
+        return combine(
+                new ChangeList(List.of(new ChangedRange(offset, END - offset, true)), END),
+                (mine, theirs) -> theirs == Kind.UNLISTED ? theirs : mine);
+    }
+
     long bytes() {
         return ranges.stream().mapToLong(ChangedRange::length).sum();
     }

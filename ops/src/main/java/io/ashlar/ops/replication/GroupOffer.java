@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
  * @param count how many points the cluster has offered or received
  * @param base its newest common point with the caller
  * @param point the point that can be read now
+ * @param losses empty if the cluster runs an earlier version
  */
 public record GroupOffer(
         String cluster,
@@ -23,7 +24,8 @@ public record GroupOffer(
         long periodSeconds,
         List<OfferedVolume> volumes,
         Optional<CommonPoint> base,
-        Optional<OfferedPoint> point) {
+        Optional<OfferedPoint> point,
+        Optional<PrimaryLosses> losses) {
 
     /** One volume. See {@link ReplicationView.Member} for the fields on idleness. */
     public record OfferedVolume(

@@ -46,6 +46,7 @@ final class GroupWorker {
     private final RemoteCluster remote;
     private final ReplicaVolumes data;
     private final int piecesPerStep;
+    private final ReplicaRepair repair = new ReplicaRepair();
 
     /** The copy in progress. It is valid only while the group is at {@link #copyStep}. */
     private Optional<PointCopy> copy = Optional.empty();
@@ -160,12 +161,16 @@ final class GroupWorker {
                 return store(state.withBase(base));
             }
             Optional<PointMarks> received =
-                    base.filter(_ -> state.isAtBase()).map(CommonPoint::remote);
+                    base.filter(_ -> state.isAtBase() && !repair.isDue(group))
+                            .map(CommonPoint::remote);
             boolean hasOffered = received.filter(offer::offers).isPresent();
             boolean hasFinal = hasOffered && offer.point().orElseThrow().last();
             GroupRole role = offer.groupRole();
             if (state.role() == GroupRole.PROMOTING
                     && (hasFinal || (state.hasBase() && role == GroupRole.REPLICA))) {
+                if (!repair.allowsPromotion(group)) {
+                    return Next.SOON;
+                }
                 call(PeerCall.Action.HAND_OVER, base.orElseThrow().remote().point());
                 status = status.syncedAt(now).working();
                 return store(state.notBefore(offer.generation()).promoting(/* byForce= */ false));
@@ -184,6 +189,7 @@ final class GroupWorker {
                     || (role == GroupRole.PRIMARY
                             && offer.point().isEmpty()
                             && received.filter(offer::isUnchangedSince).isPresent())) {
+                LossGuard.protect(metadata, row, offer);
                 status = status.syncedAt(now);
                 return idle();
             }
@@ -196,6 +202,7 @@ final class GroupWorker {
             if (current.point().isEmpty()) {
                 return Next.SOON;
             }
+            LossGuard.protect(metadata, row, current);
             GroupOffer.OfferedPoint point = current.point().get();
             return store(
                     state.opened(
@@ -277,15 +284,18 @@ final class GroupWorker {
             }
             Optional<PointMarks> since =
                     state.reverts() ? Optional.of(source) : state.base().map(CommonPoint::local);
-            return new PointCopy(
+            PointCopy.Side from =
                     state.reverts()
                             ? side(state.newest().orElseThrow(), since)
                             : new PointCopy.Side(
                                     volume -> remote.reader(name, row.id(), source.point(), volume),
                                     source,
-                                    state.base().map(CommonPoint::remote)),
+                                    state.base().map(CommonPoint::remote));
+            return new PointCopy(
+                    from,
                     (transfer.overMixed() ? state.pending() : state.newest())
                             .map(point -> side(point, since)),
+                    repair.ranges(group, from, data),
                     row.volumes().stream().map(id -> groups.volume(id).volume()).toList(),
                     data);
         }
@@ -332,6 +342,7 @@ final class GroupWorker {
                                             .orElse(0L),
                                     Math.max(0, now - transfer.startedMillis()));
             store(state.committed(local));
+            repair.committed(group);
             if (state.role() == GroupRole.PROMOTING
                     || !status.peerRole().equals(Optional.of(GroupRole.PRIMARY))) {
                 return Next.NOW;
@@ -341,8 +352,11 @@ final class GroupWorker {
         }
 
         private GroupOffer call(PeerCall.Action action, long point) {
+            // A damaged replica confirms nothing, so that it becomes late at the primary.
             long lag =
-                    state.role().offers() || status.syncedMillis() == 0
+                    state.role().offers()
+                                    || group.view().health().defect().isPresent()
+                                    || status.syncedMillis() == 0
                             ? -1
                             : Math.max(0, now - status.syncedMillis());
             calling = true;

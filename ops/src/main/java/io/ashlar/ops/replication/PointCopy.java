@@ -71,14 +71,24 @@ final class PointCopy {
 
     private final Side source;
     private final Optional<Side> local;
+    private final List<ChangeList> lost;
     private final List<VolumeRow> volumes;
     private final ReplicaVolumes data;
     private final Map<Place, ChangeList> cached = new HashMap<>();
 
-    /** {@code local} shows the replica's content, unless that is empty. */
-    PointCopy(Side source, Optional<Side> local, List<VolumeRow> volumes, ReplicaVolumes data) {
+    /**
+     * {@code local} shows the replica's content, unless that is empty. {@code lost} has each
+     * volume's ranges that are copied even if neither side has changed them.
+     */
+    PointCopy(
+            Side source,
+            Optional<Side> local,
+            List<ChangeList> lost,
+            List<VolumeRow> volumes,
+            ReplicaVolumes data) {
         this.source = source;
         this.local = local;
+        this.lost = lost;
         this.volumes = volumes;
         this.data = data;
     }
@@ -86,7 +96,9 @@ final class PointCopy {
     private ChangeList changes(Place at) {
         ChangeList theirs = source.changes(at.volume, at.offset);
         ChangeList own =
-                local.map(side -> side.changes(at.volume, at.offset)).orElse(ChangeList.NONE);
+                local.map(side -> side.changes(at.volume, at.offset))
+                        .orElse(ChangeList.NONE)
+                        .union(lost.get(at.volume).from(at.offset));
         return theirs.union(
                 own.ranges().isEmpty()
                         ? own

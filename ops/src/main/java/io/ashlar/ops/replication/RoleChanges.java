@@ -51,8 +51,15 @@ public final class RoleChanges {
         if (!accepted && group.row().state().role() != GroupRole.PRIMARY) {
             throw new StorageException(
                     ErrorCode.CONFLICT,
-                    "the content of group '%s' here is %d s old, and a forced promotion gives up all later writes: add --accept-loss"
-                            .formatted(name, group.row().lagMillis(group.nowMillis()) / 1000));
+                    "the content of group '%s' here is %d s old, and a forced promotion gives up all later writes%s: add --accept-loss"
+                            .formatted(
+                                    name,
+                                    group.row().lagMillis(group.nowMillis()) / 1000,
+                                    group.view()
+                                            .health()
+                                            .defect()
+                                            .map(why -> "; also, " + why)
+                                            .orElse("")));
         }
     }
 

@@ -7,6 +7,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.model.replication.PeerCall;
 import io.ashlar.metadata.model.replication.ReplicationPoint;
 import io.ashlar.metadata.model.replication.ReplicationRow;
@@ -59,6 +60,7 @@ public final class ServedCluster implements RemoteCluster {
         metadata.submit(new Command.ServePeer(name, remote, call), Answer.Done.class);
         ReplicationGroups.Found found = own(name, call.group());
         ReplicationState state = found.row().state();
+        List<VolumeView> views = found.row().volumes().stream().map(groups::volume).toList();
         return new GroupOffer(
                 found.cluster().toString(),
                 state.role().toString(),
@@ -66,7 +68,7 @@ public final class ServedCluster implements RemoteCluster {
                 state.count(),
                 found.row().settings().every().seconds(),
                 IntStream.range(0, found.row().volumes().size())
-                        .mapToObj(i -> volume(found, i))
+                        .mapToObj(i -> volume(found, i, views.get(i).volume()))
                         .toList(),
                 state.base(),
                 offered(found)
@@ -74,12 +76,14 @@ public final class ServedCluster implements RemoteCluster {
                                 new GroupOffer.OfferedPoint(
                                         groups.marks(found, point),
                                         Math.max(0, found.nowMillis() - point.atMillis()),
-                                        point.kind() == ReplicationPoint.Kind.FINAL)));
+                                        point.kind() == ReplicationPoint.Kind.FINAL)),
+                Optional.of(PrimaryLosses.of(views, found.view().health())));
     }
 
-    private GroupOffer.OfferedVolume volume(ReplicationGroups.Found found, int index) {
+    private GroupOffer.OfferedVolume volume(
+            ReplicationGroups.Found found, int index, VolumeRow row) {
         ReplicationView.Member member = found.view().members().get(index);
-        VolumeRow row = groups.volume(found.row().volumes().get(index)).volume();
+
         return new GroupOffer.OfferedVolume(
                 row.name(),
                 row.sizeBytes(),

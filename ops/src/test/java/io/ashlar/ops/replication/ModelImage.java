@@ -37,6 +37,11 @@ final class ModelImage {
         seqs[block] = seq;
     }
 
+    /** Returns the sequence number of the write that a block holds. */
+    long seq(int block) {
+        return seqs[block];
+    }
+
     List<Integer> content() {
         return IntStream.of(values).boxed().toList();
     }

@@ -18,10 +18,14 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Catalog;
+import io.ashlar.metadata.model.DamagedPage;
+import io.ashlar.metadata.model.DeviceChecks;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.OverrideRecord;
 import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotKey;
@@ -34,6 +38,7 @@ import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.model.replication.ReplicationSettings;
 import io.ashlar.metadata.model.replication.ReplicationState;
 import io.ashlar.metadata.table.Schema;
+import io.ashlar.metadata.table.Tables;
 import io.ashlar.ops.action.Answers;
 import io.ashlar.ops.action.MetadataRequests;
 import java.io.Writer;
@@ -47,6 +52,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * A simulated cluster: the real catalog, with one server whose volumes are models. An epoch admits
@@ -66,6 +72,7 @@ final class ModelSite implements MetadataRequests, ReplicaVolumes {
 
     final Catalog catalog;
     long runner;
+    private boolean full;
 
     /** Runs after each command that the site has accepted. */
     Runnable afterCommand = () -> {};
@@ -110,7 +117,13 @@ final class ModelSite implements MetadataRequests, ReplicaVolumes {
         return expected.cast(answer);
     }
 
-    void setFull(boolean full) {
+    void setFull(boolean now) {
+        full = now;
+        report();
+    }
+
+    /** Sends a heartbeat. */
+    void report() {
         long free = full ? 0 : 1L << 40;
         catalog.ask(
                 new Query.Heartbeat(
@@ -122,7 +135,16 @@ final class ModelSite implements MetadataRequests, ReplicaVolumes {
                                         List.of(
                                                 new ServerReport.DeviceSpace(
                                                         DEVICE, (1L << 40) - free, free)))
-                                .withAbilities(ServerReport.ABILITIES)));
+                                .withAbilities(ServerReport.ABILITIES)
+                                .withLoad(
+                                        ServerLoad.NONE.withDeviceChecks(
+                                                new DeviceChecks(
+                                                        List.of(DEVICE),
+                                                        List.of(),
+                                                        List.of(),
+                                                        disks.values().stream()
+                                                                .flatMap(Disk::damage)
+                                                                .toList())))));
     }
 
     void replaceRunner() {
@@ -261,7 +283,13 @@ final class ModelSite implements MetadataRequests, ReplicaVolumes {
 
             @Override
             public byte[] read(List<ChangedRange> ranges) {
-                return image(row.get().id()).read(ranges);
+                ModelImage image = image(row.get().id());
+                if (ranges.stream()
+                        .anyMatch(range ->
+                                disk(volume).isBad(image, (int) (range.offset() / Blocks.SIZE)))) {
+                    throw new StorageException(ErrorCode.IO, "a block is unreadable");
+                }
+                return image.read(ranges);
             }
         };
     }
@@ -310,12 +338,72 @@ final class ModelSite implements MetadataRequests, ReplicaVolumes {
         private boolean lostPower;
         private boolean unflushedByClient;
 
+        /** The blocks of the unreadable versions, by their sequence numbers. */
+        private final Map<Long, Integer> bad = new HashMap<>();
+
         private Disk(VolumeId id) {
             this.id = id;
         }
 
         VolumeRow row() {
             return catalog.tables().volumes().get(id).orElseThrow();
+        }
+
+        private ExtentRow extent() {
+            return catalog.tables().extents().get(row().extents().getFirst()).orElseThrow();
+        }
+
+        /** Makes the present version of a block unreadable, unless it was never written. */
+        void corrupt(int block) {
+            if (live.seq(block) > 0) {
+                bad.put(live.seq(block), block);
+                report();
+            }
+        }
+
+        private boolean isBad(ModelImage image, int block) {
+            return bad.containsKey(image.seq(block));
+        }
+
+        boolean isDamaged() {
+            return bad.values().stream().anyMatch(block -> isBad(live, block));
+        }
+
+        private Stream<DamagedPage> damage() {
+            return bad.entrySet().stream()
+                    .map(version -> {
+                        long written = live.seq(version.getValue());
+                        return new DamagedPage(
+                                extent().mirrors().getFirst(),
+                                0,
+                                List.of(1L << version.getValue()),
+                                version.getKey(),
+                                written == version.getKey() ? DamagedPage.CURRENT : written);
+                    });
+        }
+
+        /** Continues with a mirror that has the newest sequence number, but none of the data. */
+        void overrideWithZeros() {
+            release(false);
+            ExtentRow extent = extent();
+            ((Tables) catalog.tables())
+                    .extents()
+                    .put(
+                            extent.id(),
+                            extent.withOverride(
+                                    new OverrideRecord(
+                                            row().lease().epoch() + 1,
+                                            extent.setVersion(),
+                                            extent.mirrors(),
+                                            List.of(),
+                                            "operator",
+                                            "lost",
+                                            0)));
+            lostPower = true;
+            for (long at = 0; at < row().sizeBytes(); at += Blocks.SIZE) {
+                write(published(), at, 0);
+            }
+            flush();
         }
 
         long published() {
@@ -342,8 +430,7 @@ final class ModelSite implements MetadataRequests, ReplicaVolumes {
                 admitted = published();
             }
             if (lostPower) {
-                ExtentRow extent =
-                        catalog.tables().extents().get(row().extents().getFirst()).orElseThrow();
+                ExtentRow extent = extent();
                 catalog.submit(
                         new Command.ChangeMembers(
                                 List.of(

@@ -1,0 +1,172 @@
+package io.ashlar.ops.replication;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.block.Blocks;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.HoldRow;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.replication.GroupRole;
+import io.ashlar.metadata.model.replication.ReplicationRow;
+import io.ashlar.metadata.model.replication.ReplicationState;
+import io.ashlar.metadata.model.replication.RoleChange;
+import io.ashlar.metadata.table.Schema;
+import io.ashlar.metadata.table.Tables;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** One of two simulated clusters loses data. */
+class ReplicaProtectionTest {
+
+    private long millis = 1_800_000_000_000L;
+    private final ModelSite primary = new ModelSite(1, () -> millis);
+    private final ModelSite replica = new ModelSite(2, () -> millis);
+    private final GroupWorker worker =
+            new GroupWorker(ModelSite.GROUP, replica.runner, replica, primary.served(), replica, 8);
+    private int value;
+
+    @BeforeEach
+    void replicate() {
+        primary.offer();
+        IntStream.range(0, 6).forEach(this::write);
+        assertEquals("", replica.discover(primary.served()));
+        cycle();
+    }
+
+    private static ModelSite.Disk log(ModelSite site) {
+        return site.disks().getLast();
+    }
+
+    private void write(int block) {
+        log(primary).write(ModelSite.CLIENT, (long) block * Blocks.SIZE, ++value);
+    }
+
+    /** The servers report only when the runner waits, so that it meets outdated reports. */
+    private void cycle() {
+        GroupWorker.Next next = GroupWorker.Next.NOW;
+        for (int steps = 0; next != GroupWorker.Next.AFTER_PERIOD; steps++) {
+            assertTrue(steps < 60, "the cycle does not end");
+            millis += 1000;
+            next = worker.step();
+            for (ModelSite site : List.of(primary, replica)) {
+                site.disks().forEach(disk -> disk.release(true));
+                site.takeSnapshots();
+                if (next != GroupWorker.Next.NOW) {
+                    site.report();
+                }
+            }
+        }
+    }
+
+    private void replicateFourPoints() {
+        for (int i = 0; i < 4; i++) {
+            write(0);
+            cycle();
+        }
+        assertEquals(primary.content(), replica.content());
+    }
+
+    private String state() {
+        return new ReplicationGroups(replica).get(ModelSite.GROUP).report().state();
+    }
+
+    private List<HoldRow> holds() {
+        return replica.catalog.tables().holds().rows();
+    }
+
+    private void move() {
+        primary.accept(new Command.ChangeRole(ModelSite.GROUP, RoleChange.DEMOTE));
+        replica.accept(new Command.ChangeRole(ModelSite.GROUP, RoleChange.PROMOTE));
+        cycle();
+    }
+
+    private void assertKeepsThePointBefore(Runnable loss) {
+        List<SnapshotRow> point = replica.snapshots();
+        loss.run();
+        replicateFourPoints();
+        assertTrue(replica.snapshots().containsAll(point), "the point has expired");
+        assertEquals(1, holds().size());
+
+        replica.accept(new Command.ReleaseHold(holds().getFirst().id()));
+        replicateFourPoints();
+        assertTrue(Collections.disjoint(replica.snapshots(), point));
+        assertEquals(List.of(), holds());
+    }
+
+    @Test
+    void thePointBeforeAnOverrideStaysUntilItIsReleased() {
+        assertKeepsThePointBefore(log(primary)::overrideWithZeros);
+    }
+
+    @Test
+    void thePointBeforeARollbackOfThePrimaryStays() {
+        assertKeepsThePointBefore(() -> {
+            ReplicationRow row = primary.group();
+            ((Tables) primary.catalog.tables())
+                    .table(Schema.REPLICATIONS)
+                    .put(row.name(), row.with(ReplicationState.of(GroupRole.PRIMARY)));
+        });
+    }
+
+    @Test
+    void aPointWithABlockThatThePrimaryHasLostStays() {
+        assertKeepsThePointBefore(() -> {
+            log(primary).corrupt(3);
+            replicateFourPoints();
+            write(3);
+            primary.report();
+        });
+    }
+
+    @Test
+    void aPowerCutOfThePrimaryKeepsNoPoint() {
+        write(1);
+        log(primary).cutPower();
+        replicateFourPoints();
+        assertEquals(List.of(), holds());
+    }
+
+    @Test
+    void onlyTheBadBlocksAreFetchedFromAnIdlePrimary() {
+        log(replica).corrupt(1);
+        log(replica).corrupt(5);
+        assertEquals("damaged", state());
+        cycle();
+        assertFalse(log(replica).isDamaged());
+        assertEquals(primary.content(), replica.content());
+        assertEquals(2 * Blocks.SIZE, replica.group().status().lastBytes());
+        assertEquals("ok", state());
+    }
+
+    @Test
+    void aPlannedMoveFirstRepairsAReplicaThatHasTheFinalPoint() {
+        primary.accept(new Command.ChangeRole(ModelSite.GROUP, RoleChange.DEMOTE));
+        cycle();
+        log(replica).corrupt(1);
+        move();
+        assertEquals(GroupRole.PRIMARY, replica.state().role());
+        assertFalse(log(replica).isDamaged());
+        assertEquals(primary.content(), replica.content());
+    }
+
+    @Test
+    void aBlockThatBothSitesHaveLostStopsAMoveButNotReplication() {
+        log(primary).corrupt(3);
+        log(replica).corrupt(3);
+        replicateFourPoints();
+        assertEquals("damaged", state());
+
+        String refusal =
+                String.valueOf(assertThrows(StorageException.class, this::move).getMessage());
+        assertTrue(refusal.contains("the replica is damaged"), refusal);
+        assertEquals(GroupRole.REPLICA, replica.state().role());
+        assertEquals(GroupRole.DEMOTED, primary.state().role());
+    }
+}
