@@ -13,6 +13,7 @@ use List::Util  qw(any);
 use Time::HiRes qw(sleep);
 
 use Ashlar::Proxmox::Files qw(read_line write_file);
+use Ashlar::Proxmox::Reachability;
 
 my $COMMAND_SECONDS = 10;
 my $REPAIR_SECONDS  = 2;     # for the missing path of an active disk, whose server is probably down
@@ -94,16 +95,30 @@ sub _has_path {
 }
 
 sub _connect {
-    my ($subsystem, $address, $seconds) = @_;
-    my ($host, $port) = $address =~ /\A \[? ([\w.:-]+?) \]? : (\d+) \z/ax
-        or return 'an address is invalid';
-    return if _has_path($subsystem, $host, $port);
+    my ($subsystem, $host, $port, $seconds) = @_;
     my $error = _run(
         $seconds,
         qw(nvme connect --transport=tcp --ctrl-loss-tmo=-1 --reconnect-delay=2),
         "--traddr=$host", "--trsvcid=$port", "--nqn=$subsystem", '--hostnqn=' . host_nqn());
     return if !$error || $error =~ /already (?:connected|in progress)/i;
     return "$host:$port: $error";
+}
+
+# Returns the errors.
+sub _connect_missing {
+    my ($subsystem, $seconds, @addresses) = @_;
+    my (@errors, @missing);
+    for my $given (@addresses) {
+        my ($address, $host, $port) = $given =~ /\A ( \[? ([\w.:-]+?) \]? : (\d+) ) \z/ax;
+        push @errors,  'an address is invalid'  if !$address;
+        push @missing, [$address, $host, $port] if $address && !_has_path($subsystem, $host, $port);
+    }
+    my %down = Ashlar::Proxmox::Reachability::unreachable($seconds, map { $_->[0] } @missing);
+    for my $path (@missing) {
+        my ($address, $host, $port) = $path->@*;
+        push @errors, $down{$address} ? "$address: $down{$address}" : _connect($subsystem, $host, $port, $seconds);
+    }
+    return @errors;
 }
 
 # Connects the missing paths of a publication, and returns its device. One path is enough.
@@ -116,7 +131,7 @@ sub attach {
     # Linux ignores the new disk while an ended publication has the same UUID.
     _delete(grep { $_->{subsystem} ne $subsystem } _controllers($subsystem));
     my $seconds = _controllers($subsystem) ? $REPAIR_SECONDS : $COMMAND_SECONDS;
-    my $errors = join '; ', map { _connect($subsystem, $_, $seconds) } $target->{addresses}->@*;
+    my $errors = join '; ', _connect_missing($subsystem, $seconds, $target->{addresses}->@*);
     die "Ashlar: cannot connect to any server: $errors\n" if !_controllers($subsystem);
     warn "Ashlar: the disk lacks a path: $errors\n"       if $errors;
     _await($DEVICE_SECONDS, sub { subsystem_of($device) eq $subsystem })
