@@ -170,6 +170,15 @@ sub activate_storage {
 
 sub deactivate_storage { return 1 }
 
+# Dies unless the API answers, and all disks can be served. It is not part of Proxmox's interface.
+sub check_available {
+    my ($class, $storeid, $scfg) = @_;
+    my @volumes = _api($storeid, $scfg, $LIST_SECONDS)->list('/volumes', prefix => $scfg->{'ashlar-prefix'});
+    my ($first) = grep { ($_->{health} // q{}) eq 'unavailable' } @volumes;
+    die "Ashlar: volume $first->{name} is unavailable\n" if $first;
+    return;
+}
+
 sub get_identity {
     my ($class, $scfg, $storeid) = @_;
     return _api($storeid, $scfg, $LIST_SECONDS)->request(GET => '/cluster')->{id};
