@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import logging
+import socket
 import time
 from collections.abc import Callable, Sequence
 
 from ashlar_cinder.client import PAUSE_SECONDS, AshlarError, Client, Json, quote
 
+LOG = logging.getLogger(__name__)
 WAIT_SECONDS = 30
 
 
@@ -16,6 +19,24 @@ def _await(condition: Callable[[], bool], failure: AshlarError) -> None:
         if time.monotonic() > deadline:
             raise failure
         time.sleep(PAUSE_SECONDS)
+
+
+def _portals(addresses: Sequence[str]) -> list[tuple[str, str, str]]:
+    """os-brick finds its controllers by comparing each portal with the numeric address in sysfs."""
+    portals = []
+    for address in addresses:
+        host, port = address.rsplit(":", 1)
+        try:
+            found = socket.getaddrinfo(host.strip("[]"), None, type=socket.SOCK_STREAM)
+        except (OSError, UnicodeError) as error:
+            LOG.warning("The attachment has no path through %s: %s", address, error)
+            continue
+        # A server that listens on a name also prefers its IPv4 address.
+        best = min(found, key=lambda entry: entry[0] != socket.AF_INET)
+        portals.append((str(best[4][0]), port, "tcp"))
+    if not portals:
+        raise AshlarError("UNAVAILABLE", f"no NVMe address can be resolved: {', '.join(addresses)}")
+    return list(dict.fromkeys(portals))
 
 
 class Volume:
@@ -90,12 +111,11 @@ class Volume:
         """Returns what os-brick needs. Live migration attaches twice, so it is always shared."""
         target = self._client.request(
             "POST", f"{self._path}/publications", {"node": nqn, "shared": True})["nvme"]
-        addresses = (address.rsplit(":", 1) for address in target["addresses"])
         return {"driver_volume_type": "nvmeof", "data": {
             "target_nqn": target["subsystem"],
             "host_nqn": nqn,
             "vol_uuid": target["uuid"],
-            "portals": [(host.strip("[]"), port, "tcp") for host, port in addresses],
+            "portals": _portals(target["addresses"]),
             "discard": True}}
 
     def unpublish(self, nqn: str | None) -> None:

@@ -3,17 +3,20 @@
 import http.server
 import json
 import pathlib
+import socket
 import subprocess
 import sys
 import tempfile
 import threading
 import unittest
+from unittest import mock
 
 OPS = pathlib.Path(__file__).resolve().parents[3]
 sys.path.insert(0, str(OPS / "cinder"))
 
 from ashlar_cinder import policy  # noqa: E402
 from ashlar_cinder.client import AshlarError, Client  # noqa: E402
+from ashlar_cinder.volume import Volume  # noqa: E402
 
 LOST, HUNG = (0, "lost"), (0, "hung")
 DONE = (200, {"state": "succeeded"})
@@ -115,6 +118,20 @@ class ProxmoxTest(ClientRules, unittest.TestCase):
              ",".join(self.urls), self.token],
             env={"PATH": "/usr/bin"}, capture_output=True, text=True, check=False).stderr
 
+    def test_guests_wait_until_no_disk_is_unavailable(self):
+        self.server.seen, self.server.script = [], [
+            (200, {"items": [{"name": "p-vm", "health": health}]})
+            for health in ("unavailable", "degraded")]
+        subprocess.run(
+            ["perl", f"-I{OPS}/proxmox/lib", f"-I{OPS}/proxmox/test", "-MPVE::Storage",
+             "-MAshlar::Proxmox::Power", "-e", """
+             *Ashlar::Proxmox::Token::load = sub { 'secret' };
+             my $settings = { 'ashlar-api' => shift, 'ashlar-prefix' => 'p-' };
+             Ashlar::Proxmox::Power->new(directory => shift, node => 'a')->await_storage(30,
+                 sub { PVE::Storage::Custom::AshlarPlugin->check_available('s', $settings) })""",
+             self.urls[0], self.token.parent], check=True)
+        self.assertEqual([], self.server.script)
+
 
 class CinderTest(ClientRules, unittest.TestCase):
     def perform(self, action):
@@ -126,6 +143,23 @@ class CinderTest(ClientRules, unittest.TestCase):
             return ""
         except AshlarError as error:
             return str(error)
+
+    def portals(self, *addresses):
+        """The name "both" has an IPv6 and an IPv4 address, and no other name has any."""
+        def resolve(host, port, *_, real=socket.getaddrinfo, **__):
+            return [entry for each in {"both": ["::1", "127.0.0.7"]}.get(host, [host]) for entry in
+                    real(each, port, type=socket.SOCK_STREAM, flags=socket.AI_NUMERICHOST)]
+
+        target = {"subsystem": "nqn.s", "uuid": "u", "addresses": addresses}
+        self.server.script, self.server.seen = [(201, {"nvme": target})], []
+        volume = Volume(Client(self.urls, str(self.token), None, 30), "v")
+        with mock.patch("socket.getaddrinfo", resolve), self.assertLogs("ashlar_cinder"):
+            return volume.publish("nqn.host")["data"]["portals"]
+
+    def test_portals_are_written_as_in_sysfs(self):
+        self.assertEqual([("127.0.0.7", "1", "tcp"), ("::1", "2", "tcp")],
+                         self.portals("both:1", "gone:1", "127.0.0.7:1", "[0:0:0:0:0:0:0:1]:2"))
+        self.assertRaisesRegex(AshlarError, "gone:1", self.portals, "gone:1")
 
     def test_a_type_sets_only_what_is_meant_for_the_backend(self):
         specs = {"Ashlar:Strict_Zones": "<is> True", "other:mirrors": "9"}
