@@ -11,7 +11,7 @@ from cluster import OPS, Failed, run
 
 INSTALLED = OPS / "target" / "cinder" / "root"
 PACKAGES = ("python3-cinder", "python3-keystone", "cinder-common", "keystone", "tempest",
-            "cinder-tempest-plugin", "rabbitmq-server", "python3-pip", "qemu-utils",
+            "cinder-tempest-plugin", "rabbitmq-server", "qemu-utils",
             "mariadb-server", "python3-pymysql")
 INSIDE = pathlib.Path(__file__).with_name("inside")
 PAGE = OPS / "docs" / "openstack.md"
@@ -49,7 +49,7 @@ class Root:
 
     def configure(self, api: Instances) -> None:
         """Uses the manual's configuration."""
-        shutil.copytree(OPS / "cinder", self._path / "ops" / "cinder")
+        run(OPS / "cinder" / "build-deb", "1.0", self._path / "packages")
         etc = self._path / "etc" / "cinder"
         shutil.copy(api.certificate, etc / "ashlar-ca.pem")
         shutil.copy(api.token_file, etc / "ashlar.token")

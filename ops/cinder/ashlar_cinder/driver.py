@@ -75,6 +75,7 @@ class AshlarDriver(driver.VolumeDriver):
     """Keeps Cinder's volumes in Ashlar, and attaches them over NVMe/TCP. It has no state."""
 
     VERSION = __version__
+    SUPPORTS_ACTIVE_ACTIVE = True  # it takes no local lock, and every call can be repeated
 
     def __init__(self, *arguments: Any, **named: Any) -> None:
         super().__init__(*arguments, **named)
