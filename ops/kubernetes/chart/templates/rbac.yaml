@@ -93,6 +93,10 @@ rules:
     resources: [leases]
     verbs: [get, list, watch, create, update, delete]
   {{- if (.Values.replication).csiAddons }}
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: [ashlar-csi-addons]
+    verbs: [get]
   - apiGroups: [csiaddons.openshift.io]
     resources: [csiaddonsnodes]
     verbs: [get, list, watch, create, update, delete]

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -568,5 +569,40 @@ class ChartIT {
                 };
         String error = Program.runToFailure(LIMIT, helm("template", valid, "--set=" + wrong));
         assertTrue(error.replace('/', '.').contains(named), error);
+    }
+
+    @Test
+    void theSidecarOfCsiAddonsMayReadOnlyTheSecretOfTheManualsClass() throws IOException {
+        String page = Files.readString(Path.of("docs", "replication.md"));
+        int start = page.indexOf("apiVersion: replication.storage");
+        JsonNode parameters =
+                parse(page.substring(start, page.indexOf("```", start)))
+                        .getFirst()
+                        .at("/spec/parameters");
+        String key = "replication.storage.openshift.io/replication-secret-";
+        String name = parameters.path(key + "name").asText();
+
+        List<JsonNode> objects = render(ALL_FEATURES, ALL_APIS, "--namespace=ashlar");
+
+        assertEquals(
+                parameters.get(key + "namespace"),
+                find(objects, "Secret", name).at("/metadata/namespace"));
+        assertEquals(
+                parse(
+                        "{apiGroups: [''], resources: [secrets], resourceNames: [%s], verbs: [get]}"
+                                .formatted(name)),
+                find(objects, "Role", "ashlar-controller").findParents("resources").stream()
+                        .filter(rule -> rule.toString().contains("secrets"))
+                        .toList());
+    }
+
+    @Test
+    void theNotesCompleteTheStorageProfileOfCdi() {
+        String notes = notes(DRIVER);
+        Matcher patch = Pattern.compile("patch storageprofile ashlar .*'(.*)'").matcher(notes);
+        assertTrue(patch.find(), notes);
+        assertEquals(
+                parse("{accessModes: [ReadWriteMany], volumeMode: Block}").getFirst(),
+                parse(patch.group(1)).getFirst().at("/spec/claimPropertySets/0"));
     }
 }
