@@ -1,5 +1,6 @@
 package io.ashlar.ops.csi;
 
+import io.ashlar.common.error.StorageException;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
 import io.ashlar.metadata.model.VolumePolicy;
@@ -10,6 +11,8 @@ import io.ashlar.ops.csi.message.Volume.Range;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The steps of CreateVolume and DeleteVolume that depend on the volume's claim and storage class:
@@ -21,6 +24,11 @@ final class Claims {
     private static final String NAMESPACE = "csi.storage.k8s.io/pvc/namespace";
 
     private static final String NAME = "csi.storage.k8s.io/pvc/name";
+
+    /** The owner of the temporary claim that Velero's data mover fills. */
+    private static final String VELERO_DOWNLOAD = "DataDownload";
+
+    private static final Logger LOG = LoggerFactory.getLogger(Claims.class);
 
     /**
      * What remains to be done after {@link #prepare}.
@@ -57,7 +65,7 @@ final class Claims {
         Optional<ClaimName> name = claimName(wanted.parameters());
         Optional<Kubernetes.Claim> claim =
                 name.flatMap(given -> kubernetes.flatMap(api -> api.claimOf(volume, given)));
-        Optional<RestoreSource> source = claim.flatMap(found -> sourceOf(volume, found));
+        Optional<RestoreSource> source = claim.flatMap(found -> sourceOf(volume, found, wanted));
         if (source.isPresent()) {
             restore(volume, name.orElseThrow(), source.get(), planned, wanted, policy);
         } else {
@@ -76,13 +84,32 @@ final class Claims {
      * Falls back to a restore that has begun, because {@code kubectl apply} can remove the
      * annotation.
      */
-    private Optional<RestoreSource> sourceOf(String volume, Kubernetes.Claim claim) {
+    private Optional<RestoreSource> sourceOf(
+            String volume, Kubernetes.Claim claim, CreateVolume wanted) {
+        if (wanted.source().isPresent() || claim.ownerKinds().contains(VELERO_DOWNLOAD)) {
+            warnOfIgnoredAnnotation(claim);
+            return Optional.empty();
+        }
         return RestoreSource.of(claim, allowedRestores)
                 .or(() ->
                         restores.sourceOf(volume)
                                 .map(text ->
                                         RestoreSource.parse(
                                                 text, claim.name().namespace(), allowedRestores)));
+    }
+
+    /** Backup tools copy the annotation of a claim that was once restored, and bring newer data. */
+    private void warnOfIgnoredAnnotation(Kubernetes.Claim claim) {
+        if (claim.annotations().containsKey(RestoreSource.ANNOTATION)) {
+            String message =
+                    "the annotation '%s' is ignored, because the claim gets its content from its dataSource or from Velero"
+                            .formatted(RestoreSource.ANNOTATION);
+            try {
+                kubernetes.ifPresent(api -> api.warn(claim, "RestoreIgnored", message));
+            } catch (StorageException e) {
+                LOG.warn("claim '{}': {} (no event: {})", claim.name(), message, e.getMessage());
+            }
+        }
     }
 
     private Optional<ClaimName> claimName(Map<String, String> parameters) {
@@ -118,11 +145,6 @@ final class Claims {
             ClassSchedules planned,
             CreateVolume wanted,
             VolumePolicy policy) {
-        if (wanted.source().isPresent()) {
-            throw Requests.invalid(
-                    "a claim cannot have both a dataSource and the annotation '%s'"
-                            .formatted(RestoreSource.ANNOTATION));
-        }
         BackupStoreAccess from =
                 planned.store()
                         .orElseThrow(() ->

@@ -2,6 +2,7 @@ package io.ashlar.ops.csi;
 
 import io.ashlar.ops.action.ClaimName;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -17,7 +18,11 @@ interface Kubernetes {
      * @param storageClass empty if it has none
      */
     record Claim(
-            ClaimName name, String uid, String storageClass, Map<String, String> annotations) {}
+            ClaimName name,
+            String uid,
+            String storageClass,
+            Map<String, String> annotations,
+            List<String> ownerKinds) {}
 
     /**
      * Returns the claim for which the provisioner creates this volume. Empty if it was deleted,

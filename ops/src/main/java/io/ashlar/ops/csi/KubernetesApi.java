@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.HttpsURLConnection;
@@ -62,7 +63,12 @@ final class KubernetesApi implements Kubernetes {
         object.at("/metadata/annotations")
                 .properties()
                 .forEach(each -> annotations.put(each.getKey(), each.getValue().asText()));
-        return new Claim(name, uid, object.at("/spec/storageClassName").asText(""), annotations);
+        return new Claim(
+                name,
+                uid,
+                object.at("/spec/storageClassName").asText(""),
+                annotations,
+                object.at("/metadata/ownerReferences").findValuesAsText("kind"));
     }
 
     @Override
@@ -116,7 +122,8 @@ final class KubernetesApi implements Kubernetes {
                 new ClaimName(claim.path("namespace").asText(), claim.path("name").asText()),
                 claim.path("uid").asText(),
                 volumeSpec.path("storageClassName").asText(""),
-                Map.of());
+                Map.of(),
+                List.of());
     }
 
     @Override

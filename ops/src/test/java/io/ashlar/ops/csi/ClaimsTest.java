@@ -154,6 +154,11 @@ class ClaimsTest {
     }
 
     private void create(String uid, Map<String, String> parameters) {
+        create(uid, parameters, Optional.empty());
+    }
+
+    private void create(
+            String uid, Map<String, String> parameters, Optional<Volume.Source> source) {
         Capability use =
                 new Capability(
                         Optional.of(new Capability.Block()),
@@ -166,7 +171,7 @@ class ClaimsTest {
                         Optional.of(new Volume.Range(32 << 20, 0)),
                         List.of(use),
                         parameters,
-                        Optional.empty(),
+                        source,
                         Optional.empty(),
                         Map.of()));
     }
@@ -607,5 +612,35 @@ class ClaimsTest {
         now = now.plus(Duration.ofHours(1));
         monitor.check();
         assertEquals(List.of(), api.events);
+    }
+
+    @Test
+    void aDataSourceTakesPrecedenceOverACopiedAnnotation() {
+        create("0", claim("0", "", ""));
+        catalog.takeSnapshot("pvc-0", "velero");
+        Volume.Source snapshot =
+                new Volume.Source(
+                        Optional.of(new Volume.OfSnapshot("pvc-0@velero")), Optional.empty());
+
+        create(
+                "1",
+                claim("1", RestoreSource.ANNOTATION + "=forbidden/db", ""),
+                Optional.of(snapshot));
+
+        assertEquals(volume("pvc-0").id(), volume("pvc-1").origin().orElseThrow().volume());
+        assertEquals("RestoreIgnored", api.events.getFirst().get("reason").asText());
+    }
+
+    @Test
+    void velerosDataMoverGetsAnEmptyVolume() {
+        Map<String, String> parameters = claim("1", "", "");
+        Map<String, String> copied = Map.of(RestoreSource.ANNOTATION, "forbidden/db");
+        api.ownedClaim("1", "StatefulSet", copied);
+        assertRefused(Status.FAILED_PRECONDITION, "may not restore", parameters);
+
+        api.ownedClaim("1", "DataDownload", copied);
+        create("1", parameters);
+
+        assertEquals(32 << 20, volume("pvc-1").sizeBytes());
     }
 }

@@ -77,6 +77,21 @@ public final class FakeApiServer implements AutoCloseable {
         return all;
     }
 
+    /** Makes {@code shop/db} a claim that an object of this kind owns. */
+    void ownedClaim(String uid, String kind, Map<String, String> annotations) {
+        claims.put(
+                path("shop", "db"),
+                Map.of(
+                        "metadata",
+                        Map.of(
+                                "uid",
+                                uid,
+                                "annotations",
+                                annotations,
+                                "ownerReferences",
+                                List.of(Map.of("kind", kind)))));
+    }
+
     public void deleteClaim(String namespace, String name) {
         claims.remove(path(namespace, name));
     }

@@ -86,6 +86,20 @@ public final class TestCatalog implements MetadataClient {
         assertEquals(
                 new Answer.Done(),
                 submit(new Command.StartJob(job.id(), job.state().epoch(), runner, now.get())));
+        takeAllBut(earlier);
+    }
+
+    public synchronized void takeSnapshot(String volume, String name) {
+        List<SnapshotRow> earlier = snapshots();
+        submit(
+                new Command.PlanSnapshots(
+                        UUID.randomUUID(),
+                        List.of(new Command.WantedSnapshot(volume, name)),
+                        now.get()));
+        takeAllBut(earlier);
+    }
+
+    private void takeAllBut(List<SnapshotRow> earlier) {
         List<SnapshotRow> rows =
                 snapshots().stream().filter(row -> !earlier.contains(row)).toList();
         rows.forEach(row ->
