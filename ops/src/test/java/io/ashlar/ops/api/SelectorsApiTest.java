@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import java.nio.file.Path;
@@ -14,6 +15,27 @@ import org.junit.jupiter.api.io.TempDir;
 class SelectorsApiTest {
     private static final String SET =
             "POST /v1/backup-selectors {'labels':{'tier':'gold'},'store':'main','period':'1d','keep':{'daily':7},'drillPeriod':'1w'}";
+
+    @Test
+    void aTenantCannotDisplaceTheOperatorsBackupsWithExtraRuns(@TempDir Path store) {
+        try (TestApi api = new TestApi(store)) {
+            ApiClient tenant = api.client("tenant", Role.VOLUMES, "a-", Quota.NONE);
+            api.createWithSnapshot("a-db");
+            api.cluster.submit(new Command.RegisterRunner(1, "runner"));
+            JsonNode schedule =
+                    api.admin
+                            .send(
+                                    "POST /v1/backup-schedules {'volumes':['a-db'],'store':'main','period':'1d','keep':{'last':3}}")
+                            .expect(201);
+
+            JsonNode job =
+                    tenant.await(
+                            tenant.send("POST /v1/backup-schedules/" + schedule.get("id") + "/run")
+                                    .expect(202));
+
+            assertEquals("DENIED", job.at("/error/code").asText(), job::toString);
+        }
+    }
 
     @Test
     void aTenantsVolumeGetsTheOperatorsScheduleAndKeepsIt(@TempDir Path store) {

@@ -21,18 +21,36 @@ public final class ProtectionRule {
     /** Returns the stores of a volume's protected schedules, and of those from selectors. */
     public static List<String> stores(TablesView tables, String volume) {
         return jobs(tables, volume)
-                .filter(job -> isProtected(tables, job.id()) || SelectorRule.isDerived(tables, job))
+                .filter(job -> isAdministrators(tables, job))
                 .map(job -> job.task().store())
                 .toList();
     }
 
-    /** Refuses a command with which a tenant would change or remove a protected schedule. */
+    private static boolean isAdministrators(TablesView tables, JobRow job) {
+        return isProtected(tables, job.id()) || SelectorRule.isDerived(tables, job);
+    }
+
+    /**
+     * Refuses a command with which a tenant would change or remove a protected schedule, or
+     * displace its backups.
+     */
     public static void check(TablesView tables, TokenRow token, Command command) {
         if (token.role() != Role.ADMIN
                 && changedBy(tables, command).anyMatch(job -> isProtected(tables, job))) {
             throw new Refusal(
                     ErrorCode.DENIED,
                     "an administrator has set this backup schedule, so only an administrator may change or remove it");
+        }
+        if (token.role() != Role.ADMIN
+                && command instanceof Command.RequestJob c
+                && tables.jobs()
+                        .get(c.job())
+                        .filter(job ->
+                                isAdministrators(tables, job) && job.task().keep().last() > 0)
+                        .isPresent()) {
+            throw new Refusal(
+                    ErrorCode.DENIED,
+                    "an administrator has set this backup schedule, and an extra run would make one of its backups expire: create a backup instead");
         }
     }
 
