@@ -9,6 +9,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.AppliedSchedule;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClassUsage;
 import io.ashlar.metadata.model.ClusterSettings;
@@ -769,6 +770,15 @@ public sealed interface Answer {
         /** Copies the list. */
         public ScheduleProblems {
             problems = List.copyOf(problems);
+        }
+    }
+
+    /** The schedules of one volume. */
+    @Internal
+    record AppliedSchedules(List<AppliedSchedule> schedules) implements Answer {
+        /** Copies the list. */
+        public AppliedSchedules {
+            schedules = List.copyOf(schedules);
         }
     }
 

@@ -496,6 +496,10 @@ public sealed interface Query {
     @Internal
     record ListProtectedStores(String volume) implements Query {}
 
+    /** Lists the schedules of one volume. The answer is {@link Answer.AppliedSchedules}. */
+    @Internal
+    record ListAppliedSchedules(VolumeId volume) implements Query {}
+
     /**
      * Reads the important cluster events that {@link ReadNews} no longer returns. The answer is
      * {@link Answer.News}, whose numbers have gaps.

@@ -39,6 +39,7 @@ import io.ashlar.metadata.catalog.rules.RewriteRule;
 import io.ashlar.metadata.catalog.rules.SnapshotGroups;
 import io.ashlar.metadata.catalog.rules.TokenRule;
 import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.NewsRange;
@@ -122,6 +123,9 @@ public final class Reader {
             case Query.ListJobs q -> JobLists.answer(tables, group.view(), q);
             case Query.ListProtectedStores q ->
                     new Answer.Stores(ProtectionRule.stores(tables, q.volume()));
+            case Query.ListAppliedSchedules q ->
+                    new Answer.AppliedSchedules(
+                            List.copyOf(VolumeSchedules.applied(tables, q.volume()).values()));
             case Query.ListDrills q -> DrillLists.answer(tables, q);
             case Query.NextDrill q -> DrillLists.answer(tables, q, group.clockMillis());
             case Query.RunnerHeartbeat q -> JobLists.answer(tables, group.view(), q);

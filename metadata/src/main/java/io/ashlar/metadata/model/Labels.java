@@ -32,7 +32,18 @@ public final class Labels {
     /** An invalid key is shown in a message only if it is short, printable ASCII. */
     private static final Pattern PRINTABLE = Pattern.compile("[ -~]{0,400}");
 
+    private static final Pattern RESERVED = Pattern.compile("([a-z0-9.-]+\\.)?ashlar\\.io/.*");
+
     private Labels() {}
+
+    /**
+     * Returns the labels that users have set. Ashlar's own describe one volume, and not its copies.
+     */
+    public static Map<String, String> ofUsers(Map<String, String> labels) {
+        Map<String, String> kept = new TreeMap<>(labels);
+        kept.keySet().removeIf(RESERVED.asMatchPredicate());
+        return kept;
+    }
 
     /**
      * Checks the labels of a volume.

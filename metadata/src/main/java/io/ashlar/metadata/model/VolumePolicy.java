@@ -1,5 +1,6 @@
 package io.ashlar.metadata.model;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.crypt.WrappedKey;
 import java.util.Optional;
 import java.util.UUID;
@@ -61,6 +62,13 @@ public record VolumePolicy(
                 deviceClass,
                 strictZones,
                 Math.min(count, minCopies));
+    }
+
+    /** Returns a copy with these rate limits. */
+    @Internal
+    public VolumePolicy withLimits(VolumeLimits other) {
+        return new VolumePolicy(
+                mirrors, minInSync, other, key, deviceClass, strictZones, minCopies);
     }
 
     /** Returns a copy that requires this device class. */

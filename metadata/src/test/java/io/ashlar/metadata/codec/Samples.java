@@ -23,6 +23,7 @@ import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.LeaseBasis;
 import io.ashlar.metadata.event.MemberEvent;
+import io.ashlar.metadata.model.AppliedSchedule;
 import io.ashlar.metadata.model.Assignment;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.BackupTask;
@@ -949,7 +950,8 @@ public final class Samples {
                 new Ask.Of(new Query.ShowCompression(List.of(VOLUME))),
                 new Ask.Of(new Query.ListReplications("s", "sa", 10)),
                 new Ask.Of(new Query.ListRemotes()),
-                new Ask.Of(new Query.ShowDeletion()));
+                new Ask.Of(new Query.ShowDeletion()),
+                new Ask.Of(new Query.ListAppliedSchedules(VOLUME)));
     }
 
     static List<Reply> replies() {
@@ -1427,7 +1429,10 @@ public final class Samples {
                 new Reply.Answered(new Answer.Deletion(DeletionSamples.SETTINGS)),
                 new Reply.Answered(
                         new Answer.TablePart(
-                                List.of(new TableRow.Deletion(DeletionSamples.SETTINGS)), true)));
+                                List.of(new TableRow.Deletion(DeletionSamples.SETTINGS)), true)),
+                new Reply.Answered(
+                        new Answer.AppliedSchedules(
+                                List.of(new AppliedSchedule(SELECTED_BACKUPS, true, true, true)))));
     }
 
     /** Puts one row into every table. */

@@ -10,6 +10,8 @@ import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.backup.Backup;
+import io.ashlar.ops.backup.BackupDetails;
+import io.ashlar.ops.backup.BackupOwner;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.SnapshotSource;
 import io.ashlar.ops.tool.IfEnded;
@@ -41,6 +43,7 @@ public final class BackupCreation {
     private final String store;
     private final Consumer<String> warnings;
     private final UUID request;
+    private final BackupOwner owner;
 
     /**
      * All attempts at one backup have the same {@code request}, so each takes over the hold that
@@ -49,11 +52,13 @@ public final class BackupCreation {
     public BackupCreation(
             ClusterAccess cluster,
             UUID request,
+            BackupOwner owner,
             String store,
             Supplier<Progress> newProgress,
             Consumer<String> warnings,
             Consumer<String> errors) {
         this.request = request;
+        this.owner = owner;
         this.store = store;
         this.warnings = warnings;
         this.cluster = cluster;
@@ -186,9 +191,14 @@ public final class BackupCreation {
                             hold.release();
                             cleanUp.run();
                         })) {
+            BackupDetails details =
+                    new BackupDetails(owner, cluster.schedulesOf(source.snapshot().volume()));
             backup =
                     operation.save(
-                            cluster.clusterId(), source, name, done -> progress.show(done, size));
+                            cluster.clusterId(),
+                            source.with(details),
+                            name,
+                            done -> progress.show(done, size));
         } finally {
             progress.end();
         }

@@ -34,6 +34,7 @@ import java.util.function.Supplier;
  */
 public final class BackupRestore {
     private final ClusterAccess cluster;
+    private final BackupStoreAccess store;
     private final Backups backups;
     private final Backup backup;
     private final BackupContent content;
@@ -55,6 +56,7 @@ public final class BackupRestore {
             Consumer<String> warnings,
             Consumer<String> errors) {
         this.cluster = cluster;
+        this.store = store;
         this.backups = backups;
         this.backup = backup;
         this.content = new BackupContent(store, backups, backup, skipUnreadable, newProgress);
@@ -68,6 +70,7 @@ public final class BackupRestore {
             VolumeRewrite rewrite,
             RewriteRow row,
             BackupStoreAccess store,
+            RestoreOptions.Caller caller,
             boolean force,
             Supplier<Progress> newProgress,
             Consumer<String> warnings) {
@@ -86,11 +89,21 @@ public final class BackupRestore {
                                     newProgress,
                                     warnings,
                                     warnings);
-                    return restore.holding(
-                            restore.hold(row.id(), rewrite.volumeName()),
-                            row.id(),
-                            rewrite.volumeName(),
-                            () -> rewrite.finish(row, restore.content, force));
+                    VolumeRow volume = cluster.volume(rewrite.volumeName(), row.volume()).volume();
+                    Inheritance inheritance =
+                            restore.inheritance(
+                                    backups.settings(backup),
+                                    RestoreOptions.toFinish(caller, volume));
+                    RestoreReport report =
+                            restore.holding(
+                                    restore.hold(row.id(), rewrite.volumeName()),
+                                    row.id(),
+                                    rewrite.volumeName(),
+                                    () -> rewrite.finish(row, restore.content, force));
+                    if (row.progress().undo() == RewriteProgress.Undo.DELETION) {
+                        inheritance.complete(volume);
+                    }
+                    return report;
                 });
     }
 
@@ -126,43 +139,35 @@ public final class BackupRestore {
 
     /**
      * Restores to a volume. If it creates the volume and then fails, it deletes the volume again.
-     *
-     * @param blockSize the logical block size, instead of the one that the backup records
-     * @param labels the labels of the volume, if it is new
      */
     public RestoreReport toVolume(
             String name,
             RewriteRequest request,
             Optional<OverwritePolicy> overwrite,
-            VolumePolicy policy,
-            Optional<Integer> blockSize,
-            Map<String, String> labels) {
-        Backups.VolumeSettings saved = backups.settings(backup);
-        int blockBytes = blockSize.orElse(saved.blockBytes());
+            RestoreOptions wanted) {
         Optional<VolumeRow> existing = cluster.findVolume(name);
         if (existing.isEmpty()) {
-            return toNewVolume(
-                    name,
-                    request,
-                    () ->
-                            create(
-                                    name,
-                                    backup.size(),
-                                    policy,
-                                    new Backups.VolumeSettings(blockBytes, saved.labels()),
-                                    labels));
+            return toNewVolume(name, request, backup.size(), wanted);
         }
+        Backups.VolumeSettings saved = backups.settings(backup);
+        int blockBytes = wanted.blockBytes().orElse(saved.blockBytes());
+        VolumePolicy policy = wanted.policy().apply(PolicyChange.DEFAULT);
+        Map<String, String> labels = wanted.labels();
         VolumeRewrite rewrite = new VolumeRewrite(cluster, existing.get(), warnings);
+        Optional<OverwritePolicy> continuation = continuation(existing.get(), rewrite);
         OverwritePolicy options =
                 overwrite
-                        .or(() -> continuation(existing.get(), rewrite))
+                        .or(() -> continuation)
                         .orElseThrow(() ->
                                 new StorageException(
                                         ErrorCode.ALREADY_EXISTS,
                                         "volume '%s' exists: name another with --to, or add --overwrite to replace its content"
                                                 .formatted(name)));
         checkFit(existing.get(), policy.key().isPresent(), blockBytes);
-        if ((policy.hasMirrorRules() && !policy.sameMirrorRules(existing.get().policy()))
+        if ((policy.hasMirrorRules()
+                        && !wanted.policy()
+                                .apply(existing.get().policy())
+                                .sameMirrorRules(existing.get().policy()))
                 || (labels.containsKey(VolumeCompression.LABEL)
                         && VolumeCompression.of(labels)
                                 != VolumeCompression.of(existing.get().labels()))) {
@@ -171,23 +176,28 @@ public final class BackupRestore {
                     "volume '%s' exists, and a restore does not change its compression, device class, strict zones or minimum number of copies: use 'ashlar volume set'"
                             .formatted(name));
         }
-        return holding(
-                hold(request.id(), name),
-                request.id(),
-                name,
-                () -> rewrite.run(content, request, options));
+        RestoreReport report =
+                holding(
+                        hold(request.id(), name),
+                        request.id(),
+                        name,
+                        () -> rewrite.run(content, request, options));
+        if (continuation.isPresent()
+                || RepeatableRestore.isRestoring(request.id(), existing.get())) {
+            inheritance(saved, wanted).complete(existing.get());
+        } else {
+            inheritance(saved, wanted).compare(existing.get());
+        }
+        return report;
     }
 
-    /** Restores to a new volume of at least {@code minimumBytes}, and deletes it if that fails. */
-    void toLargerVolume(
-            String name,
-            RewriteRequest request,
-            long minimumBytes,
-            VolumePolicy policy,
-            Map<String, String> labels) {
-        long size = Math.max(minimumBytes, backup.size());
-        Backups.VolumeSettings saved = backups.settings(backup);
-        toNewVolume(name, request, () -> create(name, size, policy, saved, labels));
+    /** Completes a new volume whose data an earlier attempt has restored. */
+    void complete(VolumeRow volume, RestoreOptions wanted) {
+        inheritance(backups.settings(backup), wanted).complete(volume);
+    }
+
+    private Inheritance inheritance(Backups.VolumeSettings saved, RestoreOptions wanted) {
+        return new Inheritance(cluster, store, backup, saved, wanted, warnings);
     }
 
     /** The command that created a volume for this backup may be repeated as it was. */
@@ -201,15 +211,19 @@ public final class BackupRestore {
     }
 
     /**
-     * Takes the hold first, because the volume is unprotected from its creation until its rewrite
+     * Restores to a new volume of at least {@code minimumBytes}, and deletes it if that fails. It
+     * takes the hold first, because the volume is unprotected from its creation until its rewrite
      * starts.
      */
-    private RestoreReport toNewVolume(
-            String name, RewriteRequest request, Supplier<VolumeRow> creation) {
+    RestoreReport toNewVolume(
+            String name, RewriteRequest request, long minimumBytes, RestoreOptions wanted) {
+        Backups.VolumeSettings saved = backups.settings(backup);
         BackupHold hold = hold(request.id(), name);
         VolumeRow volume;
         try {
-            volume = creation.get();
+            volume =
+                    new RestoredVolumeCreation(cluster, backup, saved, wanted, warnings)
+                            .run(name, Math.max(minimumBytes, backup.size()));
         } catch (RuntimeException e) {
             hold.release();
             throw e;
@@ -225,6 +239,7 @@ public final class BackupRestore {
         new NewVolumeGuard(volume.name(), deletion, errors)
                 .fill(() ->
                         holding(hold, request.id(), name, () -> rewrite.fill(content, request)));
+        inheritance(saved, wanted).complete(volume);
         return report(volume.name(), Optional.empty());
     }
 
@@ -267,41 +282,6 @@ public final class BackupRestore {
                                     name,
                                     new ByteSize(existing.sizeBytes())));
         }
-    }
-
-    private VolumeRow create(
-            String name,
-            long sizeBytes,
-            VolumePolicy policy,
-            Backups.VolumeSettings saved,
-            Map<String, String> labels) {
-        if (backup.encrypted() && policy.key().isEmpty()) {
-            throw new StorageException(
-                    ErrorCode.INVALID,
-                    "volume '%s' was encrypted when it was saved: add --master-key FILE to encrypt the new one"
-                            .formatted(backup.volume()));
-        }
-        if (policy.key().isEmpty()
-                && !labels.containsKey(VolumeCompression.LABEL)
-                && VolumeCompression.of(saved.labels()) == VolumeCompression.ZSTD) {
-            try {
-                return create(
-                        name,
-                        sizeBytes,
-                        policy,
-                        saved,
-                        VolumeCompression.addTo(labels, Optional.of("zstd")));
-            } catch (StorageException e) {
-                if (e.code() != ErrorCode.WRONG_VERSION) {
-                    throw e;
-                }
-                warnings.accept(
-                        "volume '%s' will not be compressed: %s".formatted(name, e.getMessage()));
-            }
-        }
-        return new VolumeCreation(cluster, labels)
-                .create(name, sizeBytes, 0, policy, saved.blockBytes())
-                .volume();
     }
 
     /**

@@ -22,6 +22,9 @@ public record ClaimName(String namespace, String name) {
      */
     public static final String RELEASED_LABEL = LABEL_PREFIX + "released-at";
 
+    /** Names the claim of a restored volume until the CSI driver has returned that volume. */
+    public static final String RESTORING_LABEL = LABEL_PREFIX + "restoring-for";
+
     /** Returns the claim that the labels of a volume or backup name. */
     public static Optional<ClaimName> of(Map<String, String> labels) {
         String namespace = labels.get(NAMESPACE_LABEL);

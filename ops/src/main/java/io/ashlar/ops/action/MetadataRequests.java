@@ -7,11 +7,14 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.api.VolumeSelection;
+import io.ashlar.metadata.model.AppliedSchedule;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -57,6 +60,13 @@ public interface MetadataRequests {
                 .stream()
                 .filter(volume -> volume.name().equals(name))
                 .findFirst();
+    }
+
+    /** Reads the schedules of a volume. A metadata group of an earlier version reports none. */
+    default List<AppliedSchedule> schedulesOf(VolumeId volume) {
+        Query query = new Query.ListAppliedSchedules(volume);
+        return Rejections.ifSupported(() -> ask(query, Answer.AppliedSchedules.class).schedules())
+                .orElse(List.of());
     }
 
     /** Reads the names of a few volumes, and omits those that no longer exist. */

@@ -39,6 +39,15 @@ public record PolicyChange(
                         minCopies.orElse(current.minCopies())));
     }
 
+    /**
+     * Changes the policy that a copy inherits. Inherited numbers give way to those of this change.
+     */
+    public VolumePolicy applyToInherited(VolumePolicy inherited) {
+        int needed = Math.max(minInSync.orElse(1), minCopies.orElse(1));
+        int count = mirrors.orElse(Math.max(needed, inherited.mirrors()));
+        return applyTo(Arguments.checked(() -> inherited.withMirrors(count)));
+    }
+
     private VolumeLimits applyTo(VolumeLimits current) {
         return new VolumeLimits(
                 iops.orElse(current.iops()),

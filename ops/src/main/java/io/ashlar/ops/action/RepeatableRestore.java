@@ -7,7 +7,6 @@ import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -41,7 +40,7 @@ public final class RepeatableRestore {
     }
 
     /** Restores to a volume, and returns the snapshot that keeps its earlier content, if any. */
-    public Optional<String> run(String name, boolean overwrite, VolumePolicy policy) {
+    public Optional<String> run(String name, boolean overwrite, RestoreOptions options) {
         String id = request.id().toString();
         Optional<VolumeRow> existing = cluster.findVolume(name);
         Map<String, String> labels = existing.map(VolumeRow::labels).orElse(Map.of());
@@ -50,6 +49,9 @@ public final class RepeatableRestore {
                 || existing.filter(volume ->
                                 new VolumeRewrite(cluster, volume, _ -> {}).hasEnded(request.id()))
                         .isPresent()) {
+            existing.filter(volume ->
+                            hasRestored(request.id(), volume) || isRestoring(request.id(), volume))
+                    .ifPresent(volume -> restore.complete(volume, options));
             restore.releaseHold(request.id());
             kept =
                     request.keptSnapshot(RewriteSource.Kind.RESTORE, cluster.volume(name))
@@ -61,9 +63,7 @@ public final class RepeatableRestore {
                                     name,
                                     request,
                                     Optional.of(GUARDED).filter(_ -> mayOverwrite),
-                                    policy,
-                                    Optional.empty(),
-                                    Map.of(RESTORING, id))
+                                    options.withLabel(RESTORING, id))
                             .transfer()
                             .before();
         }
@@ -72,14 +72,16 @@ public final class RepeatableRestore {
     }
 
     /**
-     * Restores to a new volume of at least {@code minimumBytes}. If an earlier attempt has left a
-     * {@linkplain #isRestoring partly restored} volume, the caller must have deleted it.
+     * Restores to a new volume for a claim, of at least {@code minimumBytes}. If an earlier attempt
+     * has left a {@linkplain #isRestoring partly restored} volume, the caller must have deleted it.
      */
     public void create(
             String name, long minimumBytes, VolumePolicy policy, Map<String, String> labels) {
-        Map<String, String> all = new HashMap<>(labels);
-        all.put(RESTORING, request.id().toString());
-        restore.toLargerVolume(name, request, minimumBytes, policy, all);
+        RestoreOptions options =
+                new RestoreOptions(
+                        RestoreOptions.Caller.CSI, _ -> policy, Optional.empty(), labels);
+        restore.toNewVolume(
+                name, request, minimumBytes, options.withLabel(RESTORING, request.id().toString()));
         markRestored(cluster, name, request.id());
     }
 

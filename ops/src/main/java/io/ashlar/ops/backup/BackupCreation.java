@@ -207,6 +207,8 @@ final class BackupCreation {
                         baseline.isFull(),
                         savedBytes,
                         source.blockBytes(),
-                        source.labels()));
+                        source.labels(),
+                        source.owner().word(),
+                        source.settings().orElse(null)));
     }
 }

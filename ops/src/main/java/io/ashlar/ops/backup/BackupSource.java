@@ -4,6 +4,7 @@ import io.ashlar.common.id.ClusterId;
 import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.model.SnapshotRow;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -32,6 +33,15 @@ interface BackupSource {
     /** The volume's labels. */
     default Map<String, String> labels() {
         return Map.of();
+    }
+
+    default BackupOwner owner() {
+        return BackupOwner.OPERATOR;
+    }
+
+    /** The volume's other settings. */
+    default Optional<SavedVolume> settings() {
+        return Optional.empty();
     }
 
     SnapshotRow snapshot();

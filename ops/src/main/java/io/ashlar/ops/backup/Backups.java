@@ -8,6 +8,8 @@ import io.ashlar.common.id.ObjectNames;
 import io.ashlar.common.objects.Compression;
 import io.ashlar.common.objects.ObjectStore;
 import io.ashlar.common.objects.ObjectStores;
+import io.ashlar.metadata.model.AppliedSchedule;
+import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.attach.BulkClient;
 import java.net.URI;
@@ -259,15 +261,33 @@ public final class Backups implements AutoCloseable {
         return current(backup).extension().blockBytes();
     }
 
-    /** What a backup records of its volume, besides the data. */
+    /**
+     * What a backup records of its volume, besides the data.
+     *
+     * @param policy empty before release 0.3.0, whose backups also have no schedules
+     * @param extentBytes 0 if it is not recorded
+     */
     @Internal
-    public record VolumeSettings(int blockBytes, Map<String, String> labels) {}
+    public record VolumeSettings(
+            int blockBytes,
+            Map<String, String> labels,
+            Optional<VolumePolicy> policy,
+            long extentBytes,
+            List<AppliedSchedule> schedules) {}
 
     /** Reads those settings with one request. */
     @Internal
     public VolumeSettings settings(Backup backup) {
         var extension = current(backup).extension();
-        return new VolumeSettings(extension.blockBytes(), extension.labels());
+        Optional<SavedVolume> saved = Optional.ofNullable(extension.volume());
+        return new VolumeSettings(
+                extension.blockBytes(),
+                extension.labels(),
+                saved.map(SavedVolume::policy),
+                saved.map(SavedVolume::extentBytes).orElse(0L),
+                saved.map(SavedVolume::schedules).orElse(List.of()).stream()
+                        .map(SavedVolume.Schedule::toModel)
+                        .toList());
     }
 
     private Root current(Backup backup) {

@@ -6,6 +6,7 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.ops.attach.BulkClient;
 import java.io.Reader;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A snapshot that is read from a cluster's servers. */
@@ -28,6 +29,16 @@ record ClusterSnapshot(ClusterId cluster, SnapshotSource source) implements Back
     @Override
     public Map<String, String> labels() {
         return source.volume().volume().labels();
+    }
+
+    @Override
+    public BackupOwner owner() {
+        return source.details().owner();
+    }
+
+    @Override
+    public Optional<SavedVolume> settings() {
+        return Optional.of(SavedVolume.of(source.volume().volume(), source.details().schedules()));
     }
 
     @Override

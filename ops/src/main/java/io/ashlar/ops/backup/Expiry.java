@@ -32,8 +32,9 @@ final class Expiry {
 
     /**
      * Returns the expired backups among {@code roots}, which must be sorted as in {@link Roots}.
-     * The retention applies to each volume separately. A damaged backup is kept like any other, but
-     * does not count toward the retention's limits, so it never causes an intact backup to expire.
+     * The retention applies to each volume and owner separately. A damaged backup is kept like any
+     * other, but does not count toward the retention's limits, so it never causes an intact backup
+     * to expire.
      *
      * @throws StorageException {@code INVALID} if the backups' times show that a clock was wrong
      */
@@ -42,13 +43,22 @@ final class Expiry {
         for (List<Root> group : Roots.byIdentity(roots)) {
             List<Backup> backups = backups(group);
             checkTimes(backups);
-            Set<Backup> kept = kept(group);
-            while (!canReplaceTheOthers(kept, backups)) {
-                kept = kept(group);
+            Set<Backup> kept = new HashSet<>();
+            for (List<Root> owned :
+                    group.stream().collect(Collectors.groupingBy(Root::owner)).values()) {
+                kept.addAll(keptAfterChecks(owned));
             }
             backups.stream().filter(Predicate.not(kept::contains)).forEach(expired::add);
         }
         return expired;
+    }
+
+    private Set<Backup> keptAfterChecks(List<Root> roots) {
+        Set<Backup> kept = kept(roots);
+        while (!canReplaceTheOthers(kept, backups(roots))) {
+            kept = kept(roots);
+        }
+        return kept;
     }
 
     private static List<Backup> backups(List<Root> roots) {

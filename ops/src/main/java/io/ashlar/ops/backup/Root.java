@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The root of a backup: the object that describes the backup and points to its block map. It is
@@ -34,6 +35,8 @@ record Root(Backup backup, Extension extension) {
      * @param savedBytes in a checkpoint, the offset below which the map is complete
      * @param blockBytes the volume's logical block size; 0 stands for 512
      * @param labels the volume's labels
+     * @param owner the word for a {@link BackupOwner}; null before release 0.3.0
+     * @param volume the volume's other settings; null before release 0.3.0
      */
     record Extension(
             long sequence,
@@ -41,8 +44,10 @@ record Root(Backup backup, Extension extension) {
             boolean full,
             long savedBytes,
             int blockBytes,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> labels) {
-        static final Extension NONE = new Extension(0, 0, false, 0, 0, Map.of());
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> labels,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String owner,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable SavedVolume volume) {
+        static final Extension NONE = new Extension(0, 0, false, 0, 0, Map.of(), null, null);
 
         Extension {
             labels = Labels.sorted(Objects.requireNonNullElse(labels, Map.of()));
@@ -76,6 +81,13 @@ record Root(Backup backup, Extension extension) {
 
     String name() {
         return backup.name();
+    }
+
+    /** Returns the owner. If none is recorded, any backup of the API may be a tenant's. */
+    String owner() {
+        BackupOwner presumed =
+                BackupOwner.isNamedByJob(name()) ? BackupOwner.TENANT : BackupOwner.OPERATOR;
+        return Objects.requireNonNullElse(extension.owner, presumed.word());
     }
 
     long sequence() {

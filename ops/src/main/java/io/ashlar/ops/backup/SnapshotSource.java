@@ -49,6 +49,7 @@ public final class SnapshotSource {
     private final VolumeView view;
     private final SnapshotRow snapshot;
     private final BulkExport export;
+    private final BackupDetails details;
 
     /**
      * Creates a source for a completed snapshot.
@@ -56,9 +57,25 @@ public final class SnapshotSource {
      * @param export the snapshot's NBD export
      */
     public SnapshotSource(VolumeView view, SnapshotRow snapshot, BulkExport export) {
+        this(view, snapshot, export, BackupDetails.NONE);
+    }
+
+    private SnapshotSource(
+            VolumeView view, SnapshotRow snapshot, BulkExport export, BackupDetails details) {
         this.view = view;
         this.snapshot = snapshot;
         this.export = export;
+        this.details = details;
+    }
+
+    /** Returns a source whose backup records these details. */
+    @Internal
+    public SnapshotSource with(BackupDetails recorded) {
+        return new SnapshotSource(view, snapshot, export, recorded);
+    }
+
+    BackupDetails details() {
+        return details;
     }
 
     /** The snapshot's volume, as the mapping tables describe it. */

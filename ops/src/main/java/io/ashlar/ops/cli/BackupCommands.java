@@ -1,6 +1,7 @@
 package io.ashlar.ops.cli;
 
 import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
@@ -11,10 +12,13 @@ import io.ashlar.ops.action.BackupChecks;
 import io.ashlar.ops.action.BackupCreation;
 import io.ashlar.ops.action.BackupRestore;
 import io.ashlar.ops.action.ClaimBackups;
+import io.ashlar.ops.action.PolicyChange;
 import io.ashlar.ops.action.Progress;
+import io.ashlar.ops.action.RestoreOptions;
 import io.ashlar.ops.action.RewriteRequest;
 import io.ashlar.ops.action.VolumeCreation;
 import io.ashlar.ops.backup.Backup;
+import io.ashlar.ops.backup.BackupOwner;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.Hold;
 import io.ashlar.ops.backup.PruneResult;
@@ -117,6 +121,7 @@ final class BackupCommands {
         return new BackupCreation(
                 session,
                 UUID.randomUUID(),
+                BackupOwner.OPERATOR,
                 store.location(),
                 this::progress,
                 warnings,
@@ -235,11 +240,10 @@ final class BackupCommands {
                     Optional<Integer> blockSize,
             @Option(
                             names = "--mirrors",
-                            defaultValue = "3",
                             paramLabel = "N",
                             description =
-                                    "The number of mirrors of a new volume (default: ${DEFAULT-VALUE}).")
-                    int mirrors,
+                                    "The number of mirrors of a new volume (default: that of the backed-up volume, or 3 if the backup does not record it).")
+                    Optional<Integer> mirrors,
             @Mixin MirrorRuleOptions rules,
             @Mixin CompressionOption compression,
             @Option(
@@ -252,8 +256,15 @@ final class BackupCommands {
         if (toFile.isPresent() && (to.isPresent() || masterKey.isPresent())) {
             throw usage("restore", "--to-file cannot be combined with --to or --master-key");
         }
-        VolumePolicy policy =
-                rules.of(PolicyOptions.mirrors(mirrors)).withKey(VolumeCreation.newKey(masterKey));
+        PolicyChange change = rules.with(mirrors);
+        VolumePolicy _ = change.applyTo(PolicyChange.DEFAULT); // refuses invalid options early
+        Optional<WrappedKey> key = VolumeCreation.newKey(masterKey);
+        RestoreOptions options =
+                new RestoreOptions(
+                        RestoreOptions.Caller.OPERATOR,
+                        saved -> change.applyToInherited(saved).withKey(key),
+                        blockSize,
+                        compression.labels());
         Optional<SnapshotName> name = SnapshotName.of(target);
         run(
                 store,
@@ -278,9 +289,7 @@ final class BackupCommands {
                                     to.orElse(backup.volume()),
                                     RewriteRequest.once(),
                                     Optional.of(guards.policy()).filter(_ -> overwrite),
-                                    policy,
-                                    blockSize,
-                                    compression.labels());
+                                    options);
                 },
                 BackupCommands::damage);
     }

@@ -66,11 +66,6 @@ final class PolicyOptions {
                 .applyTo(current);
     }
 
-    /** Returns the default policy with {@code count} mirrors. */
-    static VolumePolicy mirrors(int count) {
-        return Arguments.checked(() -> new VolumePolicy(count, 1));
-    }
-
     /** Returns {@code from} with {@code count} mirrors, and lower minimums if necessary. */
     static VolumePolicy mirrors(int count, VolumePolicy from) {
         return Arguments.checked(() -> from.withMirrors(count));

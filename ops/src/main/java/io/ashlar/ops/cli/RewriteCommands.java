@@ -9,6 +9,7 @@ import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.BackupRestore;
 import io.ashlar.ops.action.MetadataRequests;
 import io.ashlar.ops.action.Progress;
+import io.ashlar.ops.action.RestoreOptions;
 import io.ashlar.ops.action.SnapshotRevert;
 import io.ashlar.ops.action.UndoOptions;
 import io.ashlar.ops.action.VolumeRewrite;
@@ -88,6 +89,7 @@ final class RewriteCommands {
                                     rewrite,
                                     row,
                                     BackupRestore.storeOf(row.source()),
+                                    RestoreOptions.Caller.OPERATOR,
                                     force,
                                     progress,
                                     warnings);

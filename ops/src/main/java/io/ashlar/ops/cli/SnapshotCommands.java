@@ -16,8 +16,10 @@ import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.action.CopyWarnings;
 import io.ashlar.ops.action.DeletedSnapshots;
 import io.ashlar.ops.action.LabelledSnapshots;
 import io.ashlar.ops.action.MetadataRequests;
@@ -330,7 +332,9 @@ final class SnapshotCommands {
                     Optional<Integer> mirrors,
             @Mixin MirrorRuleOptions rules,
             @Mixin CompressionOption compression) {
-        VolumePolicy policy = session.volume(of.volume()).volume().policy();
+        VolumeRow parent = session.volume(of.volume()).volume();
+        VolumePolicy policy = parent.policy();
+        List<String> omissions = CopyWarnings.ofClone(session, parent, name);
         VolumeView clone =
                 new VolumeCreation(session, compression.labels())
                         .createClone(
@@ -341,6 +345,7 @@ final class SnapshotCommands {
                                         PolicyOptions.mirrors(
                                                 mirrors.orElse(policy.mirrors()), policy)));
         session.print(VolumeReport.of(clone));
+        new Warnings(session, err).succeededWith(omissions);
     }
 
     @Command(

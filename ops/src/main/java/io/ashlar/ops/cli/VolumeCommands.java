@@ -19,11 +19,13 @@ import io.ashlar.metadata.model.HostPaths;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeState;
 import io.ashlar.metadata.model.VolumeVersion;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.Answers;
 import io.ashlar.ops.action.ClientReconnect;
+import io.ashlar.ops.action.CopyWarnings;
 import io.ashlar.ops.action.DeletedSnapshots;
 import io.ashlar.ops.action.KeyRewrap;
 import io.ashlar.ops.action.MetadataRequests;
@@ -157,7 +159,9 @@ final class VolumeCommands {
                     ByteSize size,
             @Mixin PolicyOptions policy,
             @Mixin CompressionOption compression) {
-        VolumePolicy wanted = policy.of(session.volume(source).volume().policy());
+        VolumeRow parent = session.volume(source).volume();
+        VolumePolicy wanted = policy.of(parent.policy());
+        List<String> omissions = CopyWarnings.ofClone(session, parent, name);
         VolumeView clone =
                 session.withClient(metadata ->
                         new VolumeClone(metadata, source, name)
@@ -173,6 +177,7 @@ final class VolumeCommands {
                                                                 size.bytes(),
                                                                 wanted)));
         session.print(VolumeReport.of(clone));
+        new Warnings(session, progress).succeededWith(omissions);
     }
 
     @Command(

@@ -48,8 +48,8 @@ import org.slf4j.LoggerFactory;
  */
 final class Restores implements AutoCloseable {
 
-    /** Names the claim of a restored volume until a call returns it. No selector matches it yet. */
-    static final String CLAIM_LABEL = ClaimName.LABEL_PREFIX + "restoring-for";
+    /** Names the claim of a restored volume until a call returns it. */
+    static final String CLAIM_LABEL = ClaimName.RESTORING_LABEL;
 
     private static final String SOURCE_LABEL = ClaimName.LABEL_PREFIX + "restored-from";
     private static final Logger LOG = LoggerFactory.getLogger(Restores.class);

@@ -13,6 +13,9 @@ import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.action.MetadataRequests;
+import io.ashlar.ops.backup.BackupDetails;
+import io.ashlar.ops.backup.BackupOwner;
 import io.ashlar.ops.backup.SnapshotSource;
 import io.ashlar.ops.backup.StoreActivity;
 import io.ashlar.ops.tables.TableExport;
@@ -154,9 +157,13 @@ final class BackupJob {
         progress = 0;
         SnapshotSource source = new JobSnapshots(job, calls, context.tls()).await(volume);
         String volumeName = source.volume().volume().name();
+        BackupDetails details =
+                new BackupDetails(
+                        BackupOwner.OPERATOR,
+                        calls.repeat(group -> MetadataRequests.over(group).schedulesOf(volume)));
         String name;
         try {
-            name = store.save(source, this::advance);
+            name = store.save(source.with(details), this::advance);
         } catch (StorageException e) {
             throw job.volumes().size() == 1
                     ? e

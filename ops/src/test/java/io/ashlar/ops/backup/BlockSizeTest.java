@@ -23,6 +23,7 @@ import io.ashlar.ops.action.BackupRestore;
 import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.action.OverwritePolicy;
+import io.ashlar.ops.action.RestoreOptions;
 import io.ashlar.ops.action.RewriteRequest;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -103,9 +104,11 @@ class BlockSizeTest {
                                 "db",
                                 RewriteRequest.once(),
                                 overwrite,
-                                POLICY,
-                                blockSize,
-                                Map.of()));
+                                new RestoreOptions(
+                                        RestoreOptions.Caller.OPERATOR,
+                                        _ -> POLICY,
+                                        blockSize,
+                                        Map.of())));
     }
 
     @Test

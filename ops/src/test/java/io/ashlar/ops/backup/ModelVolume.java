@@ -86,6 +86,8 @@ final class ModelVolume {
     }
 
     static final class Snapshot implements BackupSource {
+        BackupOwner owner = BackupOwner.OPERATOR;
+
         private final ClusterId cluster;
         private final SnapshotRow row;
         private final int blockBytes;
@@ -115,6 +117,11 @@ final class ModelVolume {
         @Override
         public int blockBytes() {
             return blockBytes;
+        }
+
+        @Override
+        public BackupOwner owner() {
+            return owner;
         }
 
         @Override

@@ -18,6 +18,7 @@ import io.ashlar.ops.action.BackupRestore;
 import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.action.OverwritePolicy;
+import io.ashlar.ops.action.RestoreOptions;
 import io.ashlar.ops.action.RewriteRequest;
 import io.ashlar.ops.runner.TestCatalog;
 import java.util.Map;
@@ -138,9 +139,9 @@ class RenamedVolumesTest {
                                         name,
                                         RewriteRequest.once(),
                                         unguarded,
-                                        new VolumePolicy(1, 1),
-                                        Optional.empty(),
-                                        Map.of()));
+                                        RestoreOptions.of(
+                                                RestoreOptions.Caller.OPERATOR,
+                                                _ -> new VolumePolicy(1, 1))));
 
         assertEquals(ErrorCode.CONFLICT, failure.code(), failure::getMessage);
     }

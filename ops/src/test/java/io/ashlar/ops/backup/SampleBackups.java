@@ -15,9 +15,15 @@ public final class SampleBackups {
 
     /** Returns the description of a backup that is in no store. */
     public static Backup describe(String volume, long volumeId, String name, long atMillis) {
+        return describe("cluster", volume, volumeId, name, atMillis);
+    }
+
+    /** Returns the description of a backup that this cluster has made. */
+    public static Backup describe(
+            String cluster, String volume, long volumeId, String name, long atMillis) {
         return new Backup(
                 1,
-                "cluster",
+                cluster,
                 volume,
                 volumeId,
                 name,

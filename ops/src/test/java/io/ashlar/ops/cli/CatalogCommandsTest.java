@@ -43,7 +43,7 @@ class CatalogCommandsTest {
             snapshot schedule: SetSchedule
             snapshot unschedule: RemoveSchedule
             backup create: PlanSnapshots HoldSnapshot RecordBackup ReleaseHold DeleteSnapshot
-            backup restore: StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot CreateVolume DeleteVolume
+            backup restore: StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot CreateVolume DeleteVolume SetLabels ConfigureVolume SetSchedule SetJob SetDrilledJob ProtectJob
             backup drill: RequestDrill
             backup run: RequestJob
             backup schedule: SetJob SetDrilledJob ProtectJob

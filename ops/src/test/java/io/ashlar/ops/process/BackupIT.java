@@ -10,8 +10,10 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.raft.RaftMetadataClient;
+import io.ashlar.ops.action.MetadataRequests;
 import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.attach.BulkExport;
 import io.ashlar.ops.backup.Backups;
@@ -24,6 +26,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -86,6 +89,13 @@ class BackupIT {
         String[] json =
                 Stream.concat(Stream.of(words), Stream.of("-o", "json")).toArray(String[]::new);
         return LocalCluster.json(cluster.ashlar(words(json)));
+    }
+
+    private VolumeRow row(String name) {
+        try (MetadataClient metadata =
+                RaftMetadataClient.connect(cluster.env().get("metadata").asText())) {
+            return MetadataRequests.over(metadata).volume(name).volume();
+        }
     }
 
     private void fails(String why, String... words) {
@@ -298,5 +308,31 @@ class BackupIT {
             return packs.max(Comparator.comparingLong(pack -> pack.toFile().length()))
                     .orElseThrow();
         }
+    }
+
+    @Test
+    void aDeletedVolumeReturnsAsItWas() {
+        cluster.ashlar(
+                "volume create app --size 4MiB --extent-size 2MiB --mirrors 2 --min-copies 2 --iops 500"
+                        .split(" ", -1));
+        io("app", "write -P 7 0 4M", "flush");
+        cluster.ashlar("volume", "label", "app", "tier=gold");
+        backup("schedule", "app", "--every", "1d", "--keep", "3");
+        VolumeRow original = row("app");
+        backup("create", "app");
+        cluster.ashlar("volume", "delete", "app", "--force", "--yes");
+
+        backup("restore", "app");
+
+        VolumeRow restored = row("app");
+        assertEquals(original.policy(), restored.policy());
+        assertEquals(original.labels(), restored.labels());
+        assertEquals(original.extentBytes(), restored.extentBytes());
+        cluster.ashlar("backup", "unschedule", "app");
+        io("app", "read -P 7 0 4M");
+
+        backup("restore", "app", "--to", "test", "--mirrors", "1");
+        assertEquals(original.policy().withMirrors(1), row("test").policy());
+        assertEquals(Map.of(), row("test").labels());
     }
 }

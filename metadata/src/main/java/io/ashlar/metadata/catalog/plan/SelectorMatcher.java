@@ -1,17 +1,12 @@
 package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.catalog.rules.ScheduleCounts;
 import io.ashlar.metadata.catalog.rules.SelectorQueue;
-import io.ashlar.metadata.catalog.rules.SelectorRule;
 import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Assignment;
-import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Labels;
-import io.ashlar.metadata.model.Recurrence;
-import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SelectorRow;
 import io.ashlar.metadata.model.VolumeRow;
@@ -85,27 +80,12 @@ final class SelectorMatcher {
 
     /** Returns a volume's schedules by their purpose. */
     private Map<String, Existing> existing(VolumeId volume) {
-        List<Existing> all = new ArrayList<>();
-        for (JobRow job : VolumeSchedules.jobs(tables, List.of(volume))) {
-            all.add(
-                    new Existing(
-                            job.id(),
-                            ScheduleSettings.ofBackups(
-                                    job.recurrence(),
-                                    job.task(),
-                                    DrillRule.period(tables, job.id())),
-                            SelectorRule.isDerived(tables, job)));
-        }
-        for (ScheduleRow row : VolumeSchedules.snapshots(tables, List.of(volume))) {
-            all.add(
-                    new Existing(
-                            row.id(),
-                            ScheduleSettings.ofSnapshots(
-                                    new Recurrence(row.every(), row.atSeconds()), row.keep()),
-                            SelectorRule.isDerived(tables, row)));
-        }
         Map<String, Existing> byPurpose = new HashMap<>();
-        all.forEach(row -> byPurpose.put(row.settings().purpose(), row));
+        VolumeSchedules.applied(tables, volume)
+                .forEach((id, row) ->
+                        byPurpose.put(
+                                row.settings().purpose(),
+                                new Existing(id, row.settings(), row.derived())));
         return byPurpose;
     }
 

@@ -1,13 +1,18 @@
 package io.ashlar.metadata.catalog.rules;
 
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.AppliedSchedule;
 import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.VolumeSchedule;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -24,6 +29,34 @@ public final class VolumeSchedules {
     /** Returns the snapshot schedules that include one of these volumes, oldest first. */
     public static List<ScheduleRow> snapshots(TablesView tables, List<VolumeId> volumes) {
         return ids(tables, volumes).flatMap(id -> tables.schedules().get(id).stream()).toList();
+    }
+
+    /** Returns all schedules of a volume by id, oldest first. */
+    public static Map<Long, AppliedSchedule> applied(TablesView tables, VolumeId volume) {
+        Map<Long, AppliedSchedule> all = new TreeMap<>();
+        for (JobRow job : jobs(tables, List.of(volume))) {
+            all.put(
+                    job.id(),
+                    new AppliedSchedule(
+                            ScheduleSettings.ofBackups(
+                                    job.recurrence(),
+                                    job.task(),
+                                    DrillRule.period(tables, job.id())),
+                            SelectorRule.isDerived(tables, job),
+                            job.volumes().size() > 1,
+                            ProtectionRule.isProtected(tables, job.id())));
+        }
+        for (ScheduleRow row : snapshots(tables, List.of(volume))) {
+            all.put(
+                    row.id(),
+                    new AppliedSchedule(
+                            ScheduleSettings.ofSnapshots(
+                                    new Recurrence(row.every(), row.atSeconds()), row.keep()),
+                            SelectorRule.isDerived(tables, row),
+                            row.volumes().size() > 1,
+                            false));
+        }
+        return all;
     }
 
     private static Stream<Long> ids(TablesView tables, List<VolumeId> volumes) {

@@ -4,6 +4,7 @@ import static io.ashlar.ops.api.route.Access.CHANGE_VOLUMES;
 import static io.ashlar.ops.api.route.Access.READ;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
@@ -18,9 +19,11 @@ import io.ashlar.ops.action.BackupCreation;
 import io.ashlar.ops.action.BackupRestore;
 import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.RepeatableRestore;
+import io.ashlar.ops.action.RestoreOptions;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.backup.Backup;
+import io.ashlar.ops.backup.BackupOwner;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.Hold;
 import io.ashlar.ops.backup.SharedStores;
@@ -31,7 +34,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The routes that make, list, verify, restore and delete backups in the configured stores. */
@@ -42,7 +44,6 @@ final class BackupRoutes {
 
     private static final String ALL = "/v1/backup-stores/{store}/volumes/{volume}/backups";
     private static final String ONE = ALL + "/{backup}";
-    private static final Pattern NAMED_BY_JOB = Pattern.compile("[\\d-]+T[\\d-]+Z-[0-9a-f]{8}");
 
     record BackupStore(String name) {}
 
@@ -118,7 +119,11 @@ final class BackupRoutes {
             @JsonPropertyDescription(
                             "Replaces the content of an existing volume, which is kept in a snapshot.")
                     Optional<Boolean> overwrite,
-            Optional<Policy> policy) {}
+            Optional<Policy> policy) {
+        VolumePolicy applyTo(VolumePolicy saved) {
+            return policy.map(given -> given.change().applyToInherited(saved)).orElse(saved);
+        }
+    }
 
     private final ApiSettings settings;
     private final JobRunner jobs;
@@ -269,6 +274,8 @@ final class BackupRoutes {
         String volume = call.volume();
         String location = store(call).location();
         Optional<String> snapshot = wanted.snapshot.map(name -> Call.name("snapshot", name));
+        BackupOwner owner =
+                call.token().role() == Role.ADMIN ? BackupOwner.OPERATOR : BackupOwner.TENANT;
         boolean full = wanted.full.orElse(false);
         JobRunner.requireForNewJob(call, () -> call.cluster().volumeOrRetained(volume));
         return start(
@@ -279,6 +286,7 @@ final class BackupRoutes {
                             new BackupCreation(
                                     job.cluster(),
                                     job.id(),
+                                    owner,
                                     location,
                                     () -> job,
                                     job::warn,
@@ -296,9 +304,16 @@ final class BackupRoutes {
                 });
     }
 
-    /** A store records no owners, but only a job of the API gives a backup such a name. */
+    /** Returns who restores with this request. */
+    static RestoreOptions.Caller caller(Call call) {
+        return call.token().role() == Role.ADMIN
+                ? RestoreOptions.Caller.OPERATOR
+                : RestoreOptions.Caller.TENANT;
+    }
+
+    /** Decides by the name, so that a request need not wait for the store. */
     private void checkMayDelete(Call call, SnapshotName name) {
-        if (call.token().role() == Role.ADMIN || NAMED_BY_JOB.matcher(name.snapshot()).matches()) {
+        if (call.token().role() == Role.ADMIN || BackupOwner.isNamedByJob(name.snapshot())) {
             return;
         }
         List<String> stores =
@@ -373,7 +388,7 @@ final class BackupRoutes {
     private Job restore(Call call, Restore wanted) {
         SnapshotName name = name(call);
         String to = call.volume(wanted.to);
-        VolumePolicy policy = Policy.ofNewVolume(wanted.policy);
+        VolumePolicy _ = Policy.ofNewVolume(wanted.policy); // refuses an invalid one before the job
         return start(
                 call,
                 to,
@@ -389,12 +404,13 @@ final class BackupRoutes {
                                     () -> job,
                                     job::warn,
                                     job::warn);
+                    Optional<WrappedKey> key = settings.newKey(backup.encrypted());
+                    RestoreOptions options =
+                            RestoreOptions.of(
+                                    caller(call), saved -> wanted.applyTo(saved).withKey(key));
                     Optional<String> kept =
                             new RepeatableRestore(job.cluster(), restore, job.rewriteRequest())
-                                    .run(
-                                            to,
-                                            wanted.overwrite.orElse(false),
-                                            policy.withKey(settings.newKey(backup.encrypted())));
+                                    .run(to, wanted.overwrite.orElse(false), options);
                     return JobResult.overwritten(backup.data(), kept);
                 });
     }

@@ -48,15 +48,18 @@ record Policy(
     }
 
     VolumePolicy applyTo(VolumePolicy current) {
+        return change().applyTo(current);
+    }
+
+    PolicyChange change() {
         return new PolicyChange(
-                        mirrors,
-                        minInSync,
-                        minCopies,
-                        deviceClass,
-                        strictZones,
-                        iops,
-                        bytesPerSecond,
-                        burstSeconds)
-                .applyTo(current);
+                mirrors,
+                minInSync,
+                minCopies,
+                deviceClass,
+                strictZones,
+                iops,
+                bytesPerSecond,
+                burstSeconds);
     }
 }

@@ -142,10 +142,11 @@ final class RewriteRoutes {
         return end(
                 call,
                 job -> store(job, call.volume()),
-                (job, rewrite) -> finish(job, call.volume(), rewrite));
+                (job, rewrite) -> finish(job, call, rewrite));
     }
 
-    private JobResult finish(RunningJob job, String volume, VolumeRewrite rewrite) {
+    private JobResult finish(RunningJob job, Call call, VolumeRewrite rewrite) {
+        String volume = call.volume();
         RewriteRow row = rewrite.unfinished().orElseThrow(() -> VolumeRewrite.noRewrite(volume));
         if (row.source().kind() == RewriteSource.Kind.REVERT) {
             RevertReport done =
@@ -162,7 +163,14 @@ final class RewriteRoutes {
         BackupStoreAccess store = new BackupStoreAccess(row.source().store(), settings.backupKey());
         TransferReport done =
                 BackupRestore.finish(
-                                job.cluster(), rewrite, row, store, false, () -> job, job::warn)
+                                job.cluster(),
+                                rewrite,
+                                row,
+                                store,
+                                BackupRoutes.caller(call),
+                                false,
+                                () -> job,
+                                job::warn)
                         .transfer();
         return JobResult.overwritten(done.bytes(), done.before());
     }

@@ -3,6 +3,7 @@ package io.ashlar.ops.cli.session;
 import io.ashlar.common.config.Printable;
 import java.io.PrintWriter;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -33,6 +34,12 @@ public final class Warnings implements Consumer<String> {
             seen.forEach(this::print);
         }
         seen.clear();
+    }
+
+    /** Prints the warnings of a command that has already succeeded. */
+    public void succeededWith(List<String> warnings) {
+        warnings.forEach(this);
+        succeeded();
     }
 
     private void print(String warning) {

@@ -1,0 +1,66 @@
+package io.ashlar.ops.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Retention counts the backups of the operator and of tenants separately. */
+class BackupOwnersTest {
+    private static final String OF_API = "2026-12-27T04-37-13Z-0123abcd";
+
+    private final ModelBackups model = new ModelBackups();
+
+    private Backup create(String name, BackupOwner owner) {
+        model.volume.write(0, 0, 1);
+        ModelVolume.Snapshot snapshot = model.snapshot(name);
+        snapshot.owner = owner;
+        return model.backups().create(snapshot, name, false, _ -> {});
+    }
+
+    @Test
+    void neitherDisplacesTheOther() {
+        Stream.of("o1", "o2").forEach(name -> create(name, BackupOwner.OPERATOR));
+        Stream.of("t1", "t2", "t3").forEach(name -> create(name, BackupOwner.TENANT));
+
+        model.backups()
+                .pruneAfter(create(OF_API, BackupOwner.OPERATOR), new Retention(2, 0, 0, 0, 0));
+
+        assertEquals(List.of("o2", "t2", "t3", OF_API), model.names());
+        model.assertRestores("o2", "t2", "t3", OF_API);
+    }
+
+    @Test
+    void aBackupThatAnEarlierReleasesApiMadeCountsAsATenants() {
+        VolumeStore store = model.volumeStore();
+        for (String name : List.of("o1", "o2", OF_API)) {
+            new Root(create(name, BackupOwner.OPERATOR), Root.Extension.NONE)
+                    .write(store, store.root(name));
+        }
+
+        assertEquals(List.of("o1"), model.backups().prune(ModelVolume.NAME, 1).deleted());
+    }
+
+    @Test
+    void theOwnerAndTheSettingsKeepTheirStoredForm() throws IOException {
+        String stored =
+                """
+                {"sequence":1,"timeline":0,"full":true,"savedBytes":0,"blockBytes":512,"owner":"tenant",\
+                "volume":{"extentBytes":1048576,"mirrors":4,"minInSync":3,"minCopies":2,"deviceClass":"hdd",\
+                "strictZones":true,"iops":100,"bytesPerSecond":0,"burstSeconds":5,"schedules":[{"everySeconds":60,\
+                "atSeconds":7,"keepSnapshots":0,"store":"/s","keyFile":"/k","keepBackups":{"last":1,"hourly":2,\
+                "daily":3,"weekly":4,"monthly":5},"drillSeconds":90,"derived":false,"shared":true,"restricted":true}]}}\
+                """;
+        ObjectMapper json = new ObjectMapper();
+        Root.Extension read = json.readValue(stored, Root.Extension.class);
+
+        assertEquals(stored, json.writeValueAsString(read));
+        SavedVolume.Schedule schedule =
+                Objects.requireNonNull(read.volume()).schedules().getFirst();
+        assertEquals(schedule, SavedVolume.Schedule.of(schedule.toModel()));
+    }
+}
