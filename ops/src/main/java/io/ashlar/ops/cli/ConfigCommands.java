@@ -15,9 +15,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -79,7 +81,7 @@ final class ConfigCommands {
                             description =
                                     "A directory on a disk that stores volume data. Repeatable "
                                             + "(default: one in /var/lib/ashlar/server).")
-                    Optional<List<Path>> devices,
+                    @Nullable List<Path> devices,
             @Option(
                             names = "--trusted-network",
                             description =
@@ -103,7 +105,8 @@ final class ConfigCommands {
                             + " if the network is private");
         }
         HostConfigFiles files =
-                new HostConfigFiles(address, peers, name, devices.orElse(List.of()), tls);
+                new HostConfigFiles(
+                        address, peers, name, Objects.requireNonNullElse(devices, List.of()), tls);
         files.write(directory).forEach(file -> session.print(new DoneReport("wrote", file + "")));
     }
 

@@ -183,6 +183,40 @@ class OptionsFileTest {
     }
 
     @Test
+    void initNamesEachDeviceByItsAbsolutePath() {
+        assertEquals(0, initWithDevices("/disk 1=2TiB", "disk-2"), out::toString);
+
+        Path file = scratch.resolve("server.conf");
+        assertEquals(0, run("config", "check", file.toString()), out::toString);
+        assertEquals(
+                List.of("/disk 1=2TiB", Path.of("disk-2").toAbsolutePath().toString()),
+                OptionsFile.read(file).lines().stream()
+                        .filter(line -> line.name().equals("device"))
+                        .map(OptionsFile.Line::value)
+                        .toList());
+    }
+
+    @Test
+    void initWritesNothingIfTheServerWouldRefuseOrMisreadADevice() {
+        for (String second : List.of("/disk", "/disk #2", "/disk\nzone", "/other=large")) {
+            assertEquals(1, initWithDevices("/disk", second), second);
+            assertTrue(Files.notExists(scratch.resolve("metadata.conf")), second);
+        }
+    }
+
+    private int initWithDevices(String first, String second) {
+        return run(
+                "config",
+                "init",
+                "--peers=a",
+                "--address=a",
+                "--trusted-network",
+                "--to=" + scratch,
+                "--device=" + first,
+                "--device=" + second);
+    }
+
+    @Test
     void refusesALineOfAnotherForm() throws IOException {
         Path file = file("x", "name = a\nzone b\n");
 

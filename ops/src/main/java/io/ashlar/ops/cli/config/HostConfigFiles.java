@@ -5,6 +5,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.DurableFile;
+import io.ashlar.ops.daemon.DeviceOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -36,6 +38,8 @@ public record HostConfigFiles(
     private static final int PEER_PORT = 10808;
     private static final int NBD_PORT = 10809;
     private static final Path DATA = Path.of("/var/lib/ashlar");
+    private static final Pattern CHANGED_BY_READING =
+            Pattern.compile(" #| $|[\\p{Cc}\\p{Cf}\\p{Z}&&[^ ]]");
 
     /** Writes the files and returns their paths. If any of them exists, it writes none. */
     public List<Path> write(Path directory) {
@@ -78,7 +82,7 @@ public record HostConfigFiles(
         lines.add("id = m" + peerNumber);
         lines.add("peers = " + group);
         lines.add("dir = " + DATA.resolve("metadata"));
-        tls.ifPresent(files -> lines.add("tls = " + files));
+        tls.ifPresent(files -> lines.add(pathLine("tls", Path.of(files))));
         return lines;
     }
 
@@ -95,11 +99,40 @@ public record HostConfigFiles(
                 "# The storage server of this machine. All options: ashlar config example server");
         lines.add("name = " + serverName);
         lines.add("dir = " + DATA.resolve("server"));
-        devices.forEach(device -> lines.add("device = " + device));
+        for (Path device : devices) {
+            String line = pathLine("device", device);
+            requireValidSize(device);
+            if (lines.contains(line)) {
+                throw new StorageException(
+                        ErrorCode.INVALID, "--device " + device + " is given twice");
+            }
+            lines.add(line);
+        }
         lines.add("peer = " + new HostPort(address, PEER_PORT));
         lines.add("nbd = " + new HostPort(address, NBD_PORT));
         lines.addAll(common());
         return lines;
+    }
+
+    private static void requireValidSize(Path device) {
+        try {
+            DeviceOption.parse(device.toAbsolutePath().toString());
+        } catch (IllegalArgumentException e) {
+            throw new StorageException(
+                    ErrorCode.INVALID, "--device " + device + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** The path becomes absolute, because the daemons have another working directory. */
+    private static String pathLine(String option, Path path) {
+        String value = path.toAbsolutePath().toString();
+        if (CHANGED_BY_READING.matcher(value).find()) {
+            throw new StorageException(
+                    ErrorCode.INVALID,
+                    "a configuration file cannot hold the path '%s'; use one without ' #', a final space or invisible characters"
+                            .formatted(value));
+        }
+        return option + " = " + value;
     }
 
     private List<String> common() {
@@ -109,7 +142,7 @@ public record HostConfigFiles(
                         + peers.stream()
                                 .map(host -> new HostPort(host, METADATA_PORT).toString())
                                 .collect(Collectors.joining(",")));
-        tls.ifPresent(files -> lines.add("tls = " + files));
+        tls.ifPresent(files -> lines.add(pathLine("tls", Path.of(files))));
         return lines;
     }
 }
