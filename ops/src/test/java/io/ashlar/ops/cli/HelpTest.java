@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.ArgSpec;
 /** Checks the help text of every command. */
 class HelpTest {
 
-    private static Stream<CommandLine> withSubcommands(CommandLine command) {
+    static Stream<CommandLine> withSubcommands(CommandLine command) {
         return Stream.concat(
                 Stream.of(command),
                 command.getSubcommands().values().stream().flatMap(HelpTest::withSubcommands));
