@@ -145,7 +145,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: driver
-          image: "localhost/ashlar:0.2.0"
+          image: "localhost/ashlar:0.3.0"
           imagePullPolicy: IfNotPresent
           envFrom:
             - configMapRef:
