@@ -13,7 +13,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 class OlderReleasesIT {
 
     @ParameterizedTest(name = "from {0}, {1} first")
-    @CsvSource({"SECOND, metadata", "SECOND, servers", "FIRST, metadata", "FIRST, servers"})
+    @CsvSource({
+        "THIRD, metadata",
+        "THIRD, servers",
+        "SECOND, metadata",
+        "SECOND, servers",
+        "FIRST, metadata",
+        "FIRST, servers"
+    })
     void clientsGoOnInEitherOrder(ReleasedBuild from, String first, @TempDir Path scratch)
             throws IOException {
         UpgradeIT.upgrade(from, first, scratch);

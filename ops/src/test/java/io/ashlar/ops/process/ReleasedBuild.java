@@ -11,7 +11,9 @@ enum ReleasedBuild {
     FIRST("57b2063a490294cd033a93a1e44aa43141cc11c3"),
     /** Has no API tokens, labels or NVMe. */
     SECOND("72a2da16d84d76ade020a87170482e2158e1003e"),
-    LATEST("6a9267602179578a05ae841bbc310faabd07fa04");
+    /** Has no compression or replication. */
+    THIRD("6a9267602179578a05ae841bbc310faabd07fa04"),
+    LATEST("67cdd19543fc7cc39ffa6ef0ea9b8118e7d8e8ee");
 
     private final String commit;
 
@@ -25,6 +27,10 @@ enum ReleasedBuild {
 
     boolean hasTokens() {
         return compareTo(SECOND) > 0;
+    }
+
+    boolean hasReplication() {
+        return compareTo(THIRD) > 0;
     }
 
     /** Returns the archive of what this release stored, which {@code store-release} made. */

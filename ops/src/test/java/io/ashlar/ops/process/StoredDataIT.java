@@ -157,8 +157,12 @@ class StoredDataIT {
             assertEquals(Optional.of("2026"), cluster.volume("secret").masterKey());
             assertTrue(cluster.ashlar("snapshot", "schedules").contains("late"));
         }
+        if (release.hasReplication()) {
+            assertEquals(
+                    "zstd", cluster.volume("compressed").labels().get("ashlar.io/compression"));
+            assertTrue(cluster.ashlar("replication", "list").contains("offered"));
+        }
         if (release.hasTokens()) {
-
             assertEquals(Map.of("owner", "tests"), cluster.volume("base").labels());
             assertEquals(4096, cluster.volume("published").blockSize());
             assertEquals(1, cluster.volume("published").publications().size());
