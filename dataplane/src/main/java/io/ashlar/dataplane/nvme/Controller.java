@@ -56,6 +56,7 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
         this.namespace =
                 new NamespaceInfo(
                         subsystem,
+                        attached.uuid(),
                         info.sizeBytes(),
                         attached.blockBytes(),
                         info.readOnly() || subsystem.base().snapshot().isPresent());
@@ -214,6 +215,7 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
             namespace =
                     new NamespaceInfo(
                             namespace.subsystem(),
+                            namespace.uuid(),
                             sizeBytes,
                             namespace.blockBytes(),
                             namespace.readOnly());

@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 
 /**
  * The volumes and snapshots that are published to NVMe hosts. Thread-safe; replies arrive on any
@@ -57,7 +58,11 @@ public interface SubsystemDirectory {
      *     is lost
      */
     record Namespace(
-            AttachedVolume volume, int blockBytes, int slot, boolean requiresAuthentication) {}
+            AttachedVolume volume,
+            UUID uuid,
+            int blockBytes,
+            int slot,
+            boolean requiresAuthentication) {}
 
     /** Lists the ports of every subsystem that is published to a host, best port first. */
     void discover(String hostNqn, Reply<List<Port>> reply);

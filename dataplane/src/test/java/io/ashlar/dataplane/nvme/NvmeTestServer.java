@@ -146,7 +146,13 @@ public final class NvmeTestServer implements SubsystemDirectory, AutoCloseable {
                             volume.steering(),
                             volume.loop());
             volume.attached().add(attached);
-            reply.done(new Namespace(attached, 512, SLOT, requiresAuthentication));
+            reply.done(
+                    new Namespace(
+                            attached,
+                            subsystem.namespaceUuid(),
+                            512,
+                            SLOT,
+                            requiresAuthentication));
         }
     }
 

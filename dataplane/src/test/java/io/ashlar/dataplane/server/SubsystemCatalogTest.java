@@ -25,6 +25,8 @@ import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.DiskIdentity;
+import io.ashlar.metadata.model.IdentityRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
@@ -173,6 +175,32 @@ class SubsystemCatalogTest {
                 List.of(),
                 SubsystemCatalogTest.<List<Port>>await(
                         reply -> directory().discover("nqn.other", reply)));
+    }
+
+    @Test
+    void aCopyShowsTheUuidOfItsOriginalOnceThatIsGone() {
+        SubsystemNqn original = create("original", 512);
+        SubsystemNqn copy = create("copy", 512);
+        DiskIdentity identity = new DiskIdentity(original.cluster(), original.volume());
+        Command adopt = new Command.AdoptIdentity(new IdentityRow(copy.volume(), identity));
+        assertInstanceOf(Answer.Rejected.class, cluster.client().submit(adopt));
+
+        accepted(new Command.DeleteVolume("original", false));
+        accepted(adopt);
+        publish("copy", "nqn.copy", false);
+        Namespace attached = attach(copy, "nqn.copy");
+        detach(attached.volume());
+
+        assertEquals(original.namespaceUuid(), attached.uuid());
+        for (IdentityRow refused :
+                List.of(
+                        new IdentityRow(create("third", 512).volume(), identity),
+                        new IdentityRow(
+                                copy.volume(), new DiskIdentity(copy.cluster(), copy.volume())))) {
+            assertInstanceOf(
+                    Answer.Rejected.class,
+                    cluster.client().submit(new Command.AdoptIdentity(refused)));
+        }
     }
 
     @Test

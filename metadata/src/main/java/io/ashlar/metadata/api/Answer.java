@@ -15,6 +15,7 @@ import io.ashlar.metadata.model.ClassUsage;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.DiskIdentity;
 import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.FoundSnapshot;
@@ -844,4 +845,8 @@ public sealed interface Answer {
     /** The cluster's settings for deletion. */
     @Internal
     record Deletion(DeletionSettings settings) implements Answer {}
+
+    /** The identity that a volume has adopted; empty if it has its own. */
+    @Internal
+    record Identity(Optional<DiskIdentity> adopted) implements Answer {}
 }

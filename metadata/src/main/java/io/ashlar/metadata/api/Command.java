@@ -24,6 +24,7 @@ import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.IdentityRow;
 import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.MaintenanceWindow;
@@ -1141,4 +1142,8 @@ public sealed interface Command {
     /** Replaces the cluster's settings for deletion. Answered with {@code Done}. */
     @Internal
     record ConfigureDeletion(DeletionSettings settings) implements Command {}
+
+    /** Makes a volume show NVMe hosts the identity of the volume that it replaces. */
+    @Internal
+    record AdoptIdentity(IdentityRow row) implements Command {}
 }

@@ -552,4 +552,8 @@ public sealed interface Query {
     /** Reads the cluster's settings for deletion. The answer is {@link Answer.Deletion}. */
     @Internal
     record ShowDeletion() implements Query {}
+
+    /** Asks which identity a volume shows to hosts. The answer is {@link Answer.Identity}. */
+    @Internal
+    record ReadIdentity(VolumeId volume) implements Query {}
 }

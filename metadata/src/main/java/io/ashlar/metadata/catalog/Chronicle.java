@@ -221,7 +221,7 @@ public final class Chronicle {
                     ReplicationClusterEvents.watch(tables, e.row().name(), atMillis);
             case Event.ReplicationDeleted e ->
                     ReplicationClusterEvents.watch(tables, e.name(), atMillis);
-            case Event.RemoteChanged _, Event.IdleRecorded _ -> NOTHING;
+            case Event.RemoteChanged _, Event.IdleRecorded _, Event.IdentityAdopted _ -> NOTHING;
             case Event.TokenCreated e -> TokenClusterEvents.created(e, atMillis);
             case Event.TokenRevoked e -> TokenClusterEvents.revoked(tables, e, atMillis);
             case Event.Delegated e ->

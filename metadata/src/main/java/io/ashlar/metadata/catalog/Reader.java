@@ -32,6 +32,7 @@ import io.ashlar.metadata.catalog.rules.CopyBudgetRule;
 import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.catalog.rules.HoldRule;
+import io.ashlar.metadata.catalog.rules.IdentityRule;
 import io.ashlar.metadata.catalog.rules.ProtectionRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
@@ -102,6 +103,8 @@ public final class Reader {
                             q,
                             group.view().clockMillis(),
                             new ReplicationHealth(new Health(tables, group.view(), Set.of()))::of);
+            case Query.ReadIdentity q ->
+                    new Answer.Identity(IdentityRule.adopted(tables, q.volume()));
             case Query.ListRemotes _ -> ReplicationRule.remotes(tables);
             case Query.FindSnapshots q -> SnapshotSearch.answer(tables, q);
             case Query.ListSubsystems q -> SubsystemLists.answer(tables, q);

@@ -77,6 +77,7 @@ public final class TableCopy {
         tables.backups().scan((_, row) -> to.accept(new TableRow.Backup(row)));
         tables.table(Schema.DRILLS).scan((_, row) -> to.accept(new TableRow.Drill(row)));
         tables.rewrites().scan((_, row) -> to.accept(new TableRow.Rewrite(row)));
+        tables.table(Schema.IDENTITIES).scan((_, row) -> to.accept(new TableRow.Identity(row)));
         tables.table(Schema.REMOTES).scan((_, row) -> to.accept(new TableRow.Remote(row)));
         tables.table(Schema.REPLICATIONS)
                 .scan((_, row) -> to.accept(new TableRow.Replication(row)));
@@ -122,6 +123,14 @@ public final class TableCopy {
                                         r.job()));
             }
             case TableRow.Rewrite(var r) -> add("rewrite", tables.rewrites(), r.volume(), r);
+            case TableRow.Identity(var r) -> {
+                add("identity", tables.table(Schema.IDENTITIES), r.volume(), r);
+                add(
+                        "NVMe UUID",
+                        tables.table(Schema.IDENTITY_HOLDERS),
+                        r.identity().uuid(),
+                        r.volume());
+            }
             case TableRow.Remote(var r) -> add("remote", tables.table(Schema.REMOTES), r.name(), r);
             case TableRow.Replication(var r) ->
                     add("replication group", tables.table(Schema.REPLICATIONS), r.name(), r);
@@ -183,6 +192,11 @@ public final class TableCopy {
                         check(
                                 tables.snapshots().get(key).isPresent(),
                                 () -> "labelled snapshot " + key + " is missing"));
+        tables.table(Schema.IDENTITIES)
+                .scan((volume, _) ->
+                        check(
+                                tables.volumes().get(volume).isPresent(),
+                                () -> "an identity is of volume " + volume + ", which is missing"));
         completeSelectors(tables, next);
         tables.table(Schema.REPLICATIONS).rows().forEach(group -> complete(tables, group));
         checkFormerNames(tables);

@@ -28,6 +28,7 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.IdentityRow;
 import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Labels;
@@ -1236,6 +1237,15 @@ public sealed interface Event {
         @Override
         public int level() {
             return Feature.UNDELETE.peerLevel();
+        }
+    }
+
+    /** A volume has adopted an identity. */
+    @Internal
+    record IdentityAdopted(IdentityRow row) implements Event {
+        @Override
+        public int level() {
+            return Feature.DISK_IDENTITIES.peerLevel();
         }
     }
 }

@@ -79,6 +79,8 @@ public enum Feature {
     CONDITIONS(12, 0),
     /** Labels of snapshots. */
     SNAPSHOT_LABELS(12, 0),
+    /** Volumes that show NVMe hosts the identity of their original. */
+    DISK_IDENTITIES(14, 9),
     /** Compressed volumes. To the metadata peers, the setting is a label. */
     COMPRESSION(8, 8),
     /** Roles of replication, and lost blocks of snapshots, in the conditions of volumes. */

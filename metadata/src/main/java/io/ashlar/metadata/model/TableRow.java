@@ -77,6 +77,10 @@ public sealed interface TableRow {
     @Internal
     record LabelledSnapshot(SnapshotLabels row) implements TableRow {}
 
+    /** A row of the table of adopted identities. */
+    @Internal
+    record Identity(IdentityRow row) implements TableRow {}
+
     /** A row of the table of remotes. */
     @Internal
     record Remote(RemoteRow row) implements TableRow {}

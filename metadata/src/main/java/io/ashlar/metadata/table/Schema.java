@@ -17,6 +17,7 @@ import io.ashlar.metadata.model.EndedSnapshot;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.HostSubsystem;
+import io.ashlar.metadata.model.IdentityRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.NewsRow;
@@ -489,6 +490,22 @@ public final class Schema {
                     KeyFormat.TEXT,
                     KeyFormat.NUMBER.layout(),
                     StorageFormat.ORIGINAL);
+
+    /** The volumes that have adopted the identity of another. */
+    public static final TableSpec<VolumeId, IdentityRow> IDENTITIES =
+            declare(
+                    "identities",
+                    KeyFormat.VOLUME,
+                    message(IdentityRow.class),
+                    StorageFormat.DELETION);
+
+    /** An index: the volume that has adopted each NVMe UUID. */
+    public static final TableSpec<UUID, VolumeId> IDENTITY_HOLDERS =
+            declare(
+                    "identity_holders",
+                    KeyFormat.RANDOM_ID,
+                    KeyFormat.VOLUME.layout(),
+                    StorageFormat.DELETION);
 
     /** The other clusters, by name. */
     public static final TableSpec<String, RemoteRow> REMOTES =

@@ -1,7 +1,10 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.common.id.ClusterId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
+import io.ashlar.metadata.model.DiskIdentity;
+import io.ashlar.metadata.model.IdentityRow;
 import io.ashlar.metadata.model.replication.ExtentReservation;
 import io.ashlar.metadata.model.replication.GroupRole;
 import io.ashlar.metadata.model.replication.PeerCall;
@@ -77,6 +80,10 @@ final class PairReplication {
                                 new Command.DeleteReplication(GROUP, false),
                                 new Command.DeleteReplication(GROUP, true),
                                 new Command.RecordIdle(cluster.db, 1, 1),
+                                new Command.AdoptIdentity(
+                                        new IdentityRow(
+                                                cluster.db,
+                                                new DiskIdentity(new ClusterId(ID), cluster.db))),
                                 new Command.AdvanceReplication(
                                         GROUP,
                                         ID,

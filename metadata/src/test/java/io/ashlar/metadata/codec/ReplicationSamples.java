@@ -1,7 +1,10 @@
 package io.ashlar.metadata.codec;
 
+import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.DiskIdentity;
+import io.ashlar.metadata.model.IdentityRow;
 import io.ashlar.metadata.model.replication.CommonPoint;
 import io.ashlar.metadata.model.replication.ExtentReservation;
 import io.ashlar.metadata.model.replication.GroupRole;
@@ -29,6 +32,8 @@ final class ReplicationSamples {
                     4,
                     "cluster",
                     "failure");
+    static final IdentityRow IDENTITY =
+            new IdentityRow(new VolumeId(1), new DiskIdentity(new ClusterId(ID), new VolumeId(2)));
     static final ExtentReservation SPACE = new ExtentReservation(new ExtentId(3), 8192, 4096);
     private static final PointMarks MARKS =
             new PointMarks(9, 2, List.of("mark:1:0:AQI"), List.of(4096L));

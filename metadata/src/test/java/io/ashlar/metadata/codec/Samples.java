@@ -596,7 +596,8 @@ public final class Samples {
                 new Event.ReplicationChanged(ReplicationSamples.GROUP, 4),
                 new Event.ReplicationDeleted("shop", ReplicationSamples.ID, 12, true),
                 new Event.IdleRecorded(VOLUME, 2, 3),
-                new Event.DeletionConfigured(DeletionSamples.SETTINGS));
+                new Event.DeletionConfigured(DeletionSamples.SETTINGS),
+                new Event.IdentityAdopted(ReplicationSamples.IDENTITY));
     }
 
     static List<Command> commands() {
@@ -782,7 +783,8 @@ public final class Samples {
                         ReplicationSamples.GROUP.state(),
                         ReplicationSamples.GROUP.status()),
                 new Command.RecordIdle(VOLUME, 2, 3),
-                new Command.ConfigureDeletion(DeletionSamples.SETTINGS));
+                new Command.ConfigureDeletion(DeletionSamples.SETTINGS),
+                new Command.AdoptIdentity(ReplicationSamples.IDENTITY));
     }
 
     private static final ServerReport REPORT =
@@ -951,7 +953,8 @@ public final class Samples {
                 new Ask.Of(new Query.ListReplications("s", "sa", 10)),
                 new Ask.Of(new Query.ListRemotes()),
                 new Ask.Of(new Query.ShowDeletion()),
-                new Ask.Of(new Query.ListAppliedSchedules(VOLUME)));
+                new Ask.Of(new Query.ListAppliedSchedules(VOLUME)),
+                new Ask.Of(new Query.ReadIdentity(VOLUME)));
     }
 
     static List<Reply> replies() {
@@ -1432,7 +1435,13 @@ public final class Samples {
                                 List.of(new TableRow.Deletion(DeletionSamples.SETTINGS)), true)),
                 new Reply.Answered(
                         new Answer.AppliedSchedules(
-                                List.of(new AppliedSchedule(SELECTED_BACKUPS, true, true, true)))));
+                                List.of(new AppliedSchedule(SELECTED_BACKUPS, true, true, true)))),
+                new Reply.Answered(
+                        new Answer.Identity(Optional.of(ReplicationSamples.IDENTITY.identity()))),
+                new Reply.Answered(
+                        new Answer.TablePart(
+                                List.of(new TableRow.Identity(ReplicationSamples.IDENTITY)),
+                                true)));
     }
 
     /** Puts one row into every table. */
@@ -1465,6 +1474,8 @@ public final class Samples {
         tables.table(Schema.REMOTES).put("dr", ReplicationSamples.REMOTE);
         tables.table(Schema.REPLICATIONS).put("shop", ReplicationSamples.GROUP);
         tables.table(Schema.REPLICATED).put(VOLUME, new ReplicatedVolume("shop", 1, 2, 3));
+        tables.table(Schema.IDENTITIES).put(VOLUME, ReplicationSamples.IDENTITY);
+        tables.table(Schema.IDENTITY_HOLDERS).put(ReplicationSamples.ID, VOLUME);
         tables.table(Schema.REPLICA_SPACE)
                 .put(ReplicationSamples.SPACE.extent(), ReplicationSamples.SPACE);
         tables.table(Schema.COMPRESSION_CHANGES).put("count", 3L);

@@ -180,7 +180,12 @@ public final class VolumePublication {
 
     private List<HostPublicationReport> hosts(VolumeView view, List<ServerRow> servers) {
         ClusterId cluster = metadata.ask(new Query.ShowStatus(true), Answer.Status.class).cluster();
-        return NvmeReport.of(cluster, view, servers).stream()
+        return NvmeReport.of(
+                        cluster,
+                        view,
+                        servers,
+                        new DiskIdentities(metadata).adopted(view.volume().id()))
+                .stream()
                 .filter(report -> report.name().equals(volume))
                 .map(report -> HostPublicationReport.of(report, view))
                 .toList();

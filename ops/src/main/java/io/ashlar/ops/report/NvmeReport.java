@@ -1,10 +1,12 @@
 package io.ashlar.ops.report;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.PublicationNqn;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.SubsystemNqn;
+import io.ashlar.metadata.model.DiskIdentity;
 import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.NvmePaths;
 import io.ashlar.metadata.model.Publications;
@@ -15,6 +17,7 @@ import io.ashlar.metadata.model.VolumeView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -40,8 +43,21 @@ public record NvmeReport(
 
     private static final Pattern PLAIN_WORD = Pattern.compile("[\\w.:@%+=/-]+");
 
-    /** Describes all publications of a volume and its snapshots to NVMe hosts. */
+    /**
+     * Describes all publications of a volume and its snapshots to NVMe hosts, for a volume that has
+     * its own UUID. A replica or a restored volume may have that of its original.
+     */
     public static List<NvmeReport> of(ClusterId cluster, VolumeView view, List<ServerRow> servers) {
+        return of(cluster, view, servers, Optional.empty());
+    }
+
+    /** Describes the publications of a volume that may have adopted an identity. */
+    @Internal
+    public static List<NvmeReport> of(
+            ClusterId cluster,
+            VolumeView view,
+            List<ServerRow> servers,
+            Optional<DiskIdentity> adopted) {
         VolumeRow volume = view.volume();
         List<String> addresses =
                 NvmePaths.of(view, servers).stream()
@@ -50,18 +66,23 @@ public record NvmeReport(
         List<NvmeReport> reports = new ArrayList<>();
         if (!volume.deleted()) {
             SubsystemNqn nqn = new SubsystemNqn(cluster, volume.id(), Optional.empty());
-            reports.addAll(of(volume.name(), nqn, volume.publications(), addresses));
+            UUID uuid = adopted.map(DiskIdentity::uuid).orElseGet(nqn::namespaceUuid);
+            reports.addAll(of(volume.name(), nqn, uuid, volume.publications(), addresses));
         }
         for (SnapshotRow row : view.namedSnapshots()) {
             SubsystemNqn nqn = new SubsystemNqn(cluster, volume.id(), Optional.of(row.id()));
             String name = new SnapshotName(volume.name(), row.name()).toString();
-            reports.addAll(of(name, nqn, row.publications(), addresses));
+            reports.addAll(of(name, nqn, nqn.namespaceUuid(), row.publications(), addresses));
         }
         return List.copyOf(reports);
     }
 
     private static List<NvmeReport> of(
-            String name, SubsystemNqn nqn, Publications publications, List<String> addresses) {
+            String name,
+            SubsystemNqn nqn,
+            UUID uuid,
+            Publications publications,
+            List<String> addresses) {
         return publications.hosts().stream()
                 .map(row ->
                         new NvmeReport(
@@ -69,8 +90,8 @@ public record NvmeReport(
                                 row.node(),
                                 row.readOnly(),
                                 NumberedSubsystems.nqn(nqn, row).toString(),
-                                nqn.namespaceUuid().toString(),
-                                "/dev/disk/by-id/nvme-uuid." + nqn.namespaceUuid(),
+                                uuid.toString(),
+                                "/dev/disk/by-id/nvme-uuid." + uuid,
                                 addresses))
                 .toList();
     }

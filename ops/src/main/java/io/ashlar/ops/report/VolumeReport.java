@@ -296,7 +296,13 @@ public record VolumeReport(
                 NvmeReport.of(
                         ask(metadata, new Query.ShowStatus(true), Answer.Status.class).cluster(),
                         view,
-                        ask(metadata, new Query.ListServers(), Answer.Servers.class).servers());
+                        ask(metadata, new Query.ListServers(), Answer.Servers.class).servers(),
+                        Rejections.ifSupported(() ->
+                                        ask(
+                                                metadata,
+                                                new Query.ReadIdentity(view.volume().id()),
+                                                Answer.Identity.class))
+                                .flatMap(Answer.Identity::adopted));
         return new VolumeReport(
                 name,
                 id,

@@ -2,7 +2,6 @@ package io.ashlar.dataplane.nvme.protocol;
 
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.id.Nqn;
-import io.ashlar.common.id.PublicationNqn;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -49,14 +48,13 @@ public final class Identify {
             int structure, long namespaceId, int controllerId, NamespaceInfo namespace) {
         return switch (structure) {
             case NAMESPACE -> Optional.of(namespace(namespace));
-            case CONTROLLER -> Optional.of(ioController(namespace.subsystem(), controllerId));
+            case CONTROLLER -> Optional.of(ioController(namespace, controllerId));
             case ACTIVE_NAMESPACES ->
                     Optional.of(
                             new Fields(BYTES)
                                     .u32(0, namespaceId == 0 ? Capabilities.NAMESPACE_ID : 0)
                                     .bytes());
-            case NAMESPACE_IDENTIFIERS ->
-                    Optional.of(identifiers(namespace.subsystem().namespaceUuid()));
+            case NAMESPACE_IDENTIFIERS -> Optional.of(identifiers(namespace.uuid()));
             case COMMAND_SET_CONTROLLER -> Optional.of(commandLimits(namespace.blockBytes()));
             default -> Optional.empty();
         };
@@ -79,11 +77,11 @@ public final class Identify {
                 .text(768, nqn);
     }
 
-    private static byte[] ioController(PublicationNqn subsystem, int id) {
-        String serial = subsystem.namespaceUuid().toString().replace("-", "");
+    private static byte[] ioController(NamespaceInfo namespace, int id) {
+        String serial = namespace.uuid().toString().replace("-", "");
         long events =
                 AsyncEvents.Event.NAMESPACE_CHANGED.mask() | AsyncEvents.Event.ANA_CHANGED.mask();
-        return controller(subsystem.toString(), id, serial, Capabilities.TRANSFER_BYTES)
+        return controller(namespace.subsystem().toString(), id, serial, Capabilities.TRANSFER_BYTES)
                 .u8(76, 0x0b) // CMIC: several ports and controllers, with ANA
                 .u32(92, events) // OAES
                 .u8(111, 1) // CNTRLTYPE: I/O
@@ -120,7 +118,7 @@ public final class Identify {
                         .u8(33, 0x09) // DLFEAT: deallocated blocks read as zeros
                         .u32(92, Capabilities.NAMESPACE_ID) // ANAGRPID
                         .u8(99, namespace.readOnly() ? 1 : 0) // NSATTR
-                        .uuid(104, namespace.subsystem().namespaceUuid()) // NGUID
+                        .uuid(104, namespace.uuid()) // NGUID
                         .u8(130, log2(namespace.blockBytes())); // LBADS
         // NAWUN, NAWUPF and their boundaries NABSN and NABSPF; NPWG, NPWA, NPDG, NPDA and NOWS
         for (int at : new int[] {34, 36, 40, 44, 64, 66, 68, 70, 72}) {

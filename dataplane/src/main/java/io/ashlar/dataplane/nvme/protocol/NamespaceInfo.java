@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.nvme.protocol;
 
 import io.ashlar.common.id.PublicationNqn;
+import java.util.UUID;
 
 /**
  * What a host is told about the only namespace of a subsystem.
@@ -8,4 +9,4 @@ import io.ashlar.common.id.PublicationNqn;
  * @param blockBytes the logical block size, 512 or 4096
  */
 public record NamespaceInfo(
-        PublicationNqn subsystem, long sizeBytes, int blockBytes, boolean readOnly) {}
+        PublicationNqn subsystem, UUID uuid, long sizeBytes, int blockBytes, boolean readOnly) {}

@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -55,6 +56,7 @@ public final class SubsystemCatalog implements SubsystemDirectory {
     private final ClusterId cluster;
     private final BoundedQueries discoveries;
     private final VolumeLookup<VolumeId> lookup;
+    private final NamespaceUuids uuids;
     private final VolumeOpener opener;
     private final Supplier<Optional<NvmePort>> ownPort;
     private final Supplier<List<ServerRow>> servers;
@@ -75,7 +77,9 @@ public final class SubsystemCatalog implements SubsystemDirectory {
             Supplier<List<ServerRow>> servers) {
         this.cluster = cluster;
         this.discoveries = bounded(client);
-        this.lookup = new VolumeLookup<>(bounded(client)::ask, placements);
+        BoundedQueries attaches = bounded(client);
+        this.uuids = new NamespaceUuids(attaches::ask);
+        this.lookup = new VolumeLookup<>(attaches::ask, placements);
         this.snapshots = new SnapshotAttachments(host -> published(client::ask, host));
         this.opener = opener;
         this.ownPort = ownPort;
@@ -222,17 +226,26 @@ public final class SubsystemCatalog implements SubsystemDirectory {
                 refuse(found, ErrorCode.NOT_FOUND, "was deleted");
             } else if (publication.isEmpty()) {
                 refuse(found, ErrorCode.FENCED, "is not published to " + host);
+            } else if (found.current()) {
+                uuids.read(
+                        subsystem.base(),
+                        Reply.then(uuid -> attach(view, publication.get(), uuid), reply));
             } else {
-                lookup.remember(subsystem.base().volume(), view);
-                boolean readOnly = publication.get().readOnly();
-                opener.attach(
-                        view,
-                        publication.get().number(),
-                        opened(
-                                view,
-                                RequiredAuthentication.of(publication.get()),
-                                volume -> readOnly ? new ReadOnlyVolume(volume) : volume));
+                attach(view, publication.get(), uuids.cached(subsystem.base()));
             }
+        }
+
+        private void attach(VolumeView view, Publication publication, UUID uuid) {
+            lookup.remember(subsystem.base().volume(), view);
+            opener.attach(
+                    view,
+                    publication.number(),
+                    opened(
+                            view,
+                            uuid,
+                            RequiredAuthentication.of(publication),
+                            volume ->
+                                    publication.readOnly() ? new ReadOnlyVolume(volume) : volume));
         }
 
         private void snapshot(VolumeLookup.Found found, SnapshotId id) {
@@ -252,6 +265,7 @@ public final class SubsystemCatalog implements SubsystemDirectory {
                         row.get(),
                         opened(
                                 found.view(),
+                                subsystem.namespaceUuid(),
                                 required,
                                 opened -> snapshots.watch(subsystem, host, required, opened)));
             }
@@ -292,6 +306,7 @@ public final class SubsystemCatalog implements SubsystemDirectory {
          */
         private Reply<AttachedVolume> opened(
                 VolumeView view,
+                UUID uuid,
                 boolean requiresAuthentication,
                 UnaryOperator<AttachedVolume> wrap) {
             return Reply.of(
@@ -299,6 +314,7 @@ public final class SubsystemCatalog implements SubsystemDirectory {
                             reply.done(
                                     new Namespace(
                                             new SingleReplyVolume(wrap.apply(volume)),
+                                            uuid,
                                             view.volume().blockBytes(),
                                             slot,
                                             requiresAuthentication)),

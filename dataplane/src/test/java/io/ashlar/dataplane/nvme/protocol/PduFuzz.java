@@ -45,6 +45,7 @@ public final class PduFuzz implements FuzzTarget {
                                     new ClusterId(new UUID(1, 2)),
                                     new VolumeId(1),
                                     Optional.empty())),
+                    new UUID(3, 4),
                     1 << 20,
                     512,
                     false);

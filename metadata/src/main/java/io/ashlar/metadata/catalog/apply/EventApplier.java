@@ -35,6 +35,7 @@ public final class EventApplier {
             case Event.RemoteChanged e -> ReplicationChanges.remote(tables, e);
             case Event.ReplicationChanged e -> ReplicationChanges.changed(tables, e);
             case Event.ReplicationDeleted e -> ReplicationChanges.deleted(tables, e);
+            case Event.IdentityAdopted e -> IdentityChanges.adopted(tables, e);
             case Event.IdleRecorded e -> ReplicationChanges.idle(tables, e);
             case Event.SnapshotLabelled e -> SnapshotChanges.labelled(tables, e);
             case Event.SnapshotPublished e -> SnapshotChanges.published(tables, e);

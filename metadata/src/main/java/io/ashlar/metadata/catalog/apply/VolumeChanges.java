@@ -160,6 +160,7 @@ final class VolumeChanges {
             }
             tables.extents().remove(id);
         }
+        IdentityChanges.remove(tables, volume.id());
         tables.rewriteChanges().remove(volume.id());
         tables.volumes().remove(volume.id());
     }

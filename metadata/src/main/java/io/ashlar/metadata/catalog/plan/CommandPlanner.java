@@ -142,6 +142,7 @@ public final class CommandPlanner {
             case Command.ChangeRole c -> RolePlans.change(tables, c);
             case Command.ServePeer c -> RolePlans.serve(tables, leader, c);
             case Command.AdvanceReplication c -> ReplicationPlans.advance(tables, leader, c);
+            case Command.AdoptIdentity c -> IdentityPlans.adopt(tables, leader, c);
             case Command.RecordIdle c -> ReplicationPlans.idle(tables, c);
             case Command.LabelSnapshot c -> NamingPlans.label(tables, c);
             case Command.SetLabels c -> NamingPlans.label(tables, leader, c);

@@ -155,6 +155,7 @@ record CommandScope(Role role, List<String> names, String text) {
                                     .map(found -> List.of(found.row().volume()))
                                     .orElse(UNKNOWN),
                             "job " + c.id() + " was cancelled");
+            case Command.AdoptIdentity c -> volume(tables, c.row().volume(), "");
             case Command.StartRewrite c -> volume(tables, c.row().volume(), "");
             case Command.UpdateRewrite c -> volume(tables, c.volume(), "");
             case Command.EndRewrite c -> volume(tables, c.volume(), "");

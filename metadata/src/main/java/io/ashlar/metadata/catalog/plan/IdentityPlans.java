@@ -1,0 +1,29 @@
+package io.ashlar.metadata.catalog.plan;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.IdentityRule;
+import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.Feature;
+import io.ashlar.metadata.table.TablesView;
+
+/** Validates the command that gives a volume the identity of another. */
+final class IdentityPlans {
+    private IdentityPlans() {}
+
+    static Decision adopt(TablesView tables, LeaderView leader, Command.AdoptIdentity c) {
+        if (IdentityRule.of(tables, c.row().volume()).equals(c.row().identity())) {
+            return new Decision.Answered(new Answer.Done());
+        }
+        IdentityRule.obstacle(tables, c.row())
+                .ifPresent(reason -> {
+                    throw new Refusal(ErrorCode.IN_USE, reason);
+                });
+        SnapshotPlans.checkServers(
+                tables, leader.reports(), Feature.DISK_IDENTITIES, "NVMe UUIDs that a copy keeps");
+        return new Decision.Proposed(new Event.IdentityAdopted(c.row()));
+    }
+}
