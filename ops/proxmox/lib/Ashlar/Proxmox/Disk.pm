@@ -117,6 +117,8 @@ sub _deactivate_with_snapshots {
 sub remove {
     my ($self) = @_;
     my $volume = $self->find or return;
+    die "Ashlar: $volume->{name} is protected from deletion: run 'ashlar volume unprotect $volume->{name}' first\n"
+        if $volume->{deleteProtection};
     $self->_deactivate_with_snapshots;
 
     # Another host that sends no I/O would keep its paths to a deleted volume.

@@ -32,6 +32,7 @@ import io.ashlar.metadata.model.PrefixUsage;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.PublishedSubsystem;
 import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.RecoverableVolume;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
@@ -839,6 +840,15 @@ public sealed interface Answer {
         /** Copies the list. */
         public Remotes {
             rows = List.copyOf(rows);
+        }
+    }
+
+    /** A page of the volumes that can be undeleted. {@code next} is empty on the last one. */
+    @Internal
+    record DeletedVolumes(List<RecoverableVolume> volumes, String next) implements Answer {
+        /** Copies the list. */
+        public DeletedVolumes {
+            volumes = List.copyOf(volumes);
         }
     }
 

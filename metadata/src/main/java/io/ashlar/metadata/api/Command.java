@@ -176,7 +176,8 @@ public sealed interface Command {
     record UnpublishVolume(String volume, String node, long number) implements Command {}
 
     /**
-     * Deletes a volume. Its servers then delete its mirrors.
+     * Deletes a volume. Its servers delete its mirrors once the cluster's undelete period, if it
+     * has one, has passed.
      *
      * @param force whether to delete the volume even if a live coordinator holds its lease, or it
      *     is published to a node
@@ -1138,6 +1139,32 @@ public sealed interface Command {
      */
     @Internal
     record RecordIdle(VolumeId volume, long epoch, long seqs) implements Command {}
+
+    /** Deletes a volume without keeping it for the undelete period. Answered with {@code Done}. */
+    @Internal
+    record DeletePermanently(DeleteVolume deletion) implements Command {}
+
+    /**
+     * Brings a deleted volume back. Answered with {@code Volume}.
+     *
+     * @param name its name from now on; empty for the one that it had
+     */
+    @Internal
+    record UndeleteVolume(VolumeId volume, String name) implements Command {}
+
+    /**
+     * Ends the undelete period of a deleted volume, which frees its space. Answered with {@code
+     * Done}.
+     *
+     * @param deletedMillis the time that its deletion must have; 0 for any
+     * @param reason completes "was purged" in the cluster event; empty if a user has asked
+     */
+    @Internal
+    record PurgeVolume(VolumeId volume, long deletedMillis, String reason) implements Command {}
+
+    /** Turns a volume's delete protection on or off. Answered with {@code Done}. */
+    @Internal
+    record ProtectVolume(String name, boolean enabled) implements Command {}
 
     /** Replaces the cluster's settings for deletion. Answered with {@code Done}. */
     @Internal

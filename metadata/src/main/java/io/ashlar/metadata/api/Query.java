@@ -549,6 +549,16 @@ public sealed interface Query {
     @Internal
     record ListRemotes() implements Query {}
 
+    /**
+     * Reads a page of the volumes that can be undeleted, by {@code NAME~ID}. The answer is {@link
+     * Answer.DeletedVolumes}.
+     */
+    @Internal
+    record ListDeletedVolumes(String prefix, String after, int limit) implements Query {
+        /** The maximum length of a page. */
+        public static final int MAX_VOLUMES = 100;
+    }
+
     /** Reads the cluster's settings for deletion. The answer is {@link Answer.Deletion}. */
     @Internal
     record ShowDeletion() implements Query {}

@@ -33,4 +33,12 @@ public final class Rejections {
             return Optional.empty();
         }
     }
+
+    /** Returns the refusal to delete a protected volume. */
+    public static Answer.Rejected ofProtectedVolume(String name) {
+        return new Answer.Rejected(
+                ErrorCode.CONFLICT,
+                "volume '%s' is protected from deletion: run 'ashlar volume unprotect %s' first"
+                        .formatted(name, name));
+    }
 }

@@ -7,6 +7,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.apply.Renumbering;
+import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.catalog.rules.SelectorRule;
 import io.ashlar.metadata.catalog.rules.Views;
@@ -14,6 +15,7 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.LeaseBasis;
 import io.ashlar.metadata.event.MemberEvent;
 import io.ashlar.metadata.event.Stamped;
+import io.ashlar.metadata.model.DeletedVolume;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.DrillVolume;
@@ -136,6 +138,34 @@ public final class Chronicle {
             case Event.VolumeGrown e ->
                     volume(NewsKind.VOLUME_GROWN, name(e.volume()), e.sizeBytes());
             case Event.VolumeDeleted e -> volume(NewsKind.VOLUME_DELETED, name(e.volume()), 0);
+            case Event.VolumeSoftDeleted e ->
+                    volume(
+                            NewsKind.VOLUME_DELETED,
+                            e.deletion().name(),
+                            Math.max(
+                                    e.expiresMillis(),
+                                    DeletionRule.find(tables, e.deletion().volume())
+                                            .map(DeletedVolume::expiresMillis)
+                                            .orElse(0L)));
+            case Event.VolumeUndeleted e ->
+                    volume(NewsKind.VOLUME_UNDELETED, e.name(), e.volume().value());
+            case Event.VolumePurged e -> {
+                String name = name(e.volume());
+                yield () ->
+                        List.of(
+                                row(
+                                        NewsKind.VOLUME_PURGED,
+                                        name,
+                                        "",
+                                        "",
+                                        e.volume().value(),
+                                        e.reason()));
+            }
+            case Event.VolumeProtected e ->
+                    volume(
+                            e.enabled() ? NewsKind.VOLUME_PROTECTED : NewsKind.VOLUME_UNPROTECTED,
+                            name(e.volume()),
+                            0);
             case Event.SnapshotDeleted e -> snapshot(e);
             case Event.SnapshotGivenUp e -> givenUp(e);
             case Event.SnapshotExpired e -> expired(e);

@@ -195,7 +195,7 @@ public final class Indexes {
     }
 
     private static int counted(Optional<VolumeRow> volume) {
-        return ofUser(volume).filter(row -> !row.deleted()).isPresent() ? 1 : 0;
+        return ofUser(volume).filter(row -> row.live()).isPresent() ? 1 : 0;
     }
 
     private static Optional<VolumeRow> ofUser(Optional<VolumeRow> volume) {

@@ -2,6 +2,7 @@ package io.ashlar.metadata.catalog;
 
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.Counters;
+import io.ashlar.metadata.model.DeletedVolume;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Lease;
@@ -11,6 +12,7 @@ import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.replication.ReplicationRow;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -31,6 +33,9 @@ public record NewBeginning(long seconds) {
      */
     private static final long ID_GAP = 1 << 20;
 
+    /** How long deleted volumes are kept at least. One may have been undeleted since the export. */
+    private static final Duration UNDELETE_GRACE = Duration.ofDays(7);
+
     /** Returns the row to import in place of this one. */
     public TableRow of(TableRow row) {
         return switch (row) {
@@ -47,6 +52,10 @@ public record NewBeginning(long seconds) {
             case TableRow.Rewrite(RewriteRow rewrite) -> new TableRow.Rewrite(rewrite.asImported());
             case TableRow.Replication(ReplicationRow group) ->
                     new TableRow.Replication(group.with(group.state().imported()));
+            case TableRow.Deleted(DeletedVolume deleted) ->
+                    new TableRow.Deleted(
+                            deleted.asImported()
+                                    .keptUntil(UNDELETE_GRACE.plusSeconds(seconds).toMillis()));
             default -> row;
         };
     }

@@ -12,6 +12,7 @@ import io.ashlar.metadata.catalog.health.Health;
 import io.ashlar.metadata.catalog.health.HostHealth;
 import io.ashlar.metadata.catalog.health.ReplicationHealth;
 import io.ashlar.metadata.catalog.query.CoordinatorWork;
+import io.ashlar.metadata.catalog.query.DeletedVolumeLists;
 import io.ashlar.metadata.catalog.query.DrillLists;
 import io.ashlar.metadata.catalog.query.JobLists;
 import io.ashlar.metadata.catalog.query.LargestUsers;
@@ -95,6 +96,7 @@ public final class Reader {
                             .<Answer>map(Answer.Volume::new)
                             .orElseGet(() -> notFound("no volume with id " + q.volume()));
             case Query.ShowDeletion() -> new Answer.Deletion(DeletionRule.settings(tables));
+            case Query.ListDeletedVolumes q -> DeletedVolumeLists.answer(tables, q);
             case Query.ListSnapshots q -> SnapshotLists.answer(tables, q);
             case Query.ShowCompression q -> CompressionRule.answer(tables, q);
             case Query.ListReplications q ->

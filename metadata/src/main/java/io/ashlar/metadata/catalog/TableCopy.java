@@ -6,12 +6,14 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.catalog.rules.JobRule;
 import io.ashlar.metadata.catalog.rules.SelectorQueue;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.Assignment;
 import io.ashlar.metadata.model.Counters;
+import io.ashlar.metadata.model.DeletedVolume;
 import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DrillRow;
@@ -83,6 +85,9 @@ public final class TableCopy {
                 .scan((_, row) -> to.accept(new TableRow.Replication(row)));
         tables.table(Schema.DELETION_SETTINGS)
                 .scan((_, row) -> to.accept(new TableRow.Deletion(row)));
+        tables.table(Schema.DELETED_VOLUMES).scan((_, row) -> to.accept(new TableRow.Deleted(row)));
+        tables.table(Schema.PROTECTED_VOLUMES)
+                .scan((id, _) -> to.accept(new TableRow.ProtectedVolume(id)));
         tables.requests().scan((id, made) -> to.accept(new TableRow.Request(id, made)));
     }
 
@@ -140,6 +145,10 @@ public final class TableCopy {
                             tables.table(Schema.DELETION_SETTINGS),
                             DeletionSettings.KEY,
                             r);
+            case TableRow.Deleted(var r) ->
+                    add("deleted volume", tables.table(Schema.DELETED_VOLUMES), r.key(), r);
+            case TableRow.ProtectedVolume(var id) ->
+                    add("protected volume", tables.table(Schema.PROTECTED_VOLUMES), id, id);
             case TableRow.Request(var id, var made) -> add("request", tables.requests(), id, made);
         }
     }
@@ -199,6 +208,7 @@ public final class TableCopy {
                                 () -> "an identity is of volume " + volume + ", which is missing"));
         completeSelectors(tables, next);
         tables.table(Schema.REPLICATIONS).rows().forEach(group -> complete(tables, group));
+        checkDeletions(tables);
         checkFormerNames(tables);
         Indexes.rebuild(tables);
     }
@@ -240,7 +250,7 @@ public final class TableCopy {
                     tables.volumes()
                             .get(id)
                             .filter(volume ->
-                                    !volume.deleted()
+                                    volume.live()
                                             && volume.publications()
                                                             .of(ReplicationRow.NODE)
                                                             .isEmpty()
@@ -258,6 +268,23 @@ public final class TableCopy {
                     id,
                     new ReplicatedVolume(group.name(), 0, 0, 0));
         }
+    }
+
+    private static void checkDeletions(Tables tables) {
+        tables.table(Schema.DELETED_VOLUMES)
+                .scan((key, row) ->
+                        check(
+                                DeletionRule.find(tables, row.volume()).equals(Optional.of(row)),
+                                () ->
+                                        "deleted volume "
+                                                + key
+                                                + " is missing, or is not published to "
+                                                + DeletedVolume.NODE));
+        tables.table(Schema.PROTECTED_VOLUMES)
+                .scan((id, _) ->
+                        check(
+                                JobRule.isAlive(tables, id),
+                                () -> "protected volume " + id + " is missing"));
     }
 
     private static void checkFormerNames(Tables tables) {
@@ -361,6 +388,9 @@ public final class TableCopy {
                                     + volume.id()
                                     + " is missing, or belongs to another volume");
         }
+        check(
+                !volume.recoverable() || DeletionRule.find(tables, volume.id()).isPresent(),
+                () -> "the record of the deletion of volume " + volume.id() + " is missing");
         if (Views.hasName(tables, volume) && DrillRule.volume(tables, volume.name()).isEmpty()) {
             add("the name", tables.names(), volume.name(), volume.id());
         }

@@ -1231,6 +1231,50 @@ public sealed interface Event {
         }
     }
 
+    /**
+     * A volume was deleted, and is kept until it expires. If it is kept already, its snapshots were
+     * deleted too. Preconditions: those of {@code deletion}.
+     */
+    @Internal
+    record VolumeSoftDeleted(VolumeDeleted deletion, long atMillis, long expiresMillis)
+            implements Event {
+        @Override
+        public int level() {
+            return Feature.UNDELETE.peerLevel();
+        }
+    }
+
+    /**
+     * A deleted volume came back. Precondition: it is kept since that time, and no other volume has
+     * or reserves the name.
+     */
+    @Internal
+    record VolumeUndeleted(VolumeId volume, long deletedMillis, String name, long atMillis)
+            implements Event {
+        @Override
+        public int level() {
+            return Feature.UNDELETE.peerLevel();
+        }
+    }
+
+    /** The deletion of a volume became permanent. Precondition: it is kept since that time. */
+    @Internal
+    record VolumePurged(VolumeId volume, long deletedMillis, String reason) implements Event {
+        @Override
+        public int level() {
+            return Feature.UNDELETE.peerLevel();
+        }
+    }
+
+    /** A volume's delete protection was turned on or off. Precondition: it is not deleted. */
+    @Internal
+    record VolumeProtected(VolumeId volume, boolean enabled) implements Event {
+        @Override
+        public int level() {
+            return Feature.UNDELETE.peerLevel();
+        }
+    }
+
     /** The cluster's settings for deletion were replaced. No precondition. */
     @Internal
     record DeletionConfigured(DeletionSettings settings) implements Event {

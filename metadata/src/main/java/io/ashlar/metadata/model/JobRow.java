@@ -1,8 +1,10 @@
 package io.ashlar.metadata.model;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.VolumeId;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A row of the jobs table. A job periodically backs up snapshots of volumes. Each run is executed
@@ -55,6 +57,17 @@ public record JobRow(
         return new JobRow(
                 id,
                 volumes.stream().filter(v -> !v.equals(volume)).toList(),
+                recurrence,
+                task,
+                state);
+    }
+
+    /** Returns a copy with one more volume. */
+    @Internal
+    public JobRow including(VolumeId volume) {
+        return new JobRow(
+                id,
+                Stream.concat(volumes.stream(), Stream.of(volume)).toList(),
                 recurrence,
                 task,
                 state);

@@ -8,7 +8,10 @@ public enum NewsKind {
     VOLUME_CREATED,
     /** A volume grew. Fields: volume, count (its new size in bytes). */
     VOLUME_GROWN,
-    /** A volume was deleted. Field: volume. */
+    /**
+     * A volume was deleted. Fields: volume, count (until when it can be undeleted, in ms since
+     * 1970; 0 if it cannot).
+     */
     VOLUME_DELETED,
     /** A snapshot was deleted. Fields: volume, text (the snapshot's name). */
     SNAPSHOT_DELETED,
@@ -159,7 +162,22 @@ public enum NewsKind {
      * volume (its first), other (its name), text.
      */
     @Internal
-    REPLICATION_CHANGED;
+    REPLICATION_CHANGED,
+    /** A deleted volume came back. Fields: volume (its present name), count (its id). */
+    @Internal
+    VOLUME_UNDELETED,
+    /**
+     * A deleted volume can no longer be undeleted. Fields: volume, count (its id), text (why,
+     * unless a user asked).
+     */
+    @Internal
+    VOLUME_PURGED,
+    /** A volume's delete protection was turned on. Field: volume. */
+    @Internal
+    VOLUME_PROTECTED,
+    /** A volume's delete protection was turned off. Field: volume. */
+    @Internal
+    VOLUME_UNPROTECTED;
 
     /** Whether the field "other" has the name of the token that made the change, if one did. */
     public boolean namesToken() {
@@ -167,6 +185,10 @@ public enum NewsKind {
             case VOLUME_CREATED,
                     VOLUME_GROWN,
                     VOLUME_DELETED,
+                    VOLUME_UNDELETED,
+                    VOLUME_PURGED,
+                    VOLUME_PROTECTED,
+                    VOLUME_UNPROTECTED,
                     VOLUME_RENAMED,
                     SNAPSHOT_DELETED,
                     BACKUP_UNSCHEDULED,

@@ -1,8 +1,10 @@
 package io.ashlar.metadata.model;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.VolumeId;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A row of the schedules table. A schedule takes snapshots of volumes periodically.
@@ -79,6 +81,19 @@ public record ScheduleRow(
         return new ScheduleRow(
                 id,
                 volumes.stream().filter(v -> !v.equals(volume)).toList(),
+                every,
+                atSeconds,
+                keep,
+                lastMillis,
+                failure);
+    }
+
+    /** Returns a copy with one more volume. */
+    @Internal
+    public ScheduleRow including(VolumeId volume) {
+        return new ScheduleRow(
+                id,
+                Stream.concat(volumes.stream(), Stream.of(volume)).toList(),
                 every,
                 atSeconds,
                 keep,

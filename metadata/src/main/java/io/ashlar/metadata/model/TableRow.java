@@ -89,6 +89,14 @@ public sealed interface TableRow {
     @Internal
     record Replication(ReplicationRow row) implements TableRow {}
 
+    /** A row of the table of deleted volumes. */
+    @Internal
+    record Deleted(DeletedVolume row) implements TableRow {}
+
+    /** A row of the table of volumes with delete protection. */
+    @Internal
+    record ProtectedVolume(VolumeId volume) implements TableRow {}
+
     /** The cluster's settings for deletion. */
     @Internal
     record Deletion(DeletionSettings row) implements TableRow {}

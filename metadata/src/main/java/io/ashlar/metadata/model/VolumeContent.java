@@ -10,4 +10,4 @@ import io.ashlar.common.id.VolumeId;
  * @param dataBytes the data that it stores itself, counted for one mirror; -1 while that is unknown
  */
 @Internal
-public record VolumeContent(VolumeId id, String parent, long dataBytes) {}
+public record VolumeContent(VolumeId id, String parent, long dataBytes, boolean deleteProtection) {}

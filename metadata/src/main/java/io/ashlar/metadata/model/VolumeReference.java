@@ -7,9 +7,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Names a volume as {@code NAME~ID}. A deleted volume that is kept only for clones has released its
- * name, which other volumes may have had or taken since. Lists and messages print this form for it,
- * and commands accept it. No volume name contains a tilde.
+ * Names a volume as {@code NAME~ID}. A deleted volume that is kept for clones or for the undelete
+ * period has released its name, which other volumes may have had or taken since. Lists and messages
+ * print this form for it, and commands accept it. No volume name contains a tilde.
  *
  * @param name the name that the volume had last
  */
@@ -30,7 +30,9 @@ public record VolumeReference(String name, VolumeId id) {
 
     /** Returns the text that names a volume to an operator: its name, as long as it has one. */
     public static String of(VolumeRow volume, boolean hasName) {
-        return hasName ? volume.name() : new VolumeReference(volume.name(), volume.id()).toString();
+        return hasName && !volume.recoverable()
+                ? volume.name()
+                : new VolumeReference(volume.name(), volume.id()).toString();
     }
 
     /** Returns the text that names a volume to an operator. */
@@ -40,7 +42,8 @@ public record VolumeReference(String name, VolumeId id) {
 
     /** Whether a volume has its name. A deleted volume keeps it while it has named snapshots. */
     public static boolean hasName(VolumeView view) {
-        return !view.volume().deleted() || !view.namedSnapshots().isEmpty();
+        return view.volume().live()
+                || (view.volume().deleted() && !view.namedSnapshots().isEmpty());
     }
 
     @Override

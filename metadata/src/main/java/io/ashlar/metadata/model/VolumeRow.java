@@ -248,6 +248,23 @@ public record VolumeRow(
         return copy(row -> row.trimmed = true);
     }
 
+    /**
+     * Whether the volume is a {@link DeletedVolume}, which keeps all its data. It becomes {@link
+     * #deleted} only when it is purged.
+     */
+    @Internal
+    public boolean recoverable() {
+        return !deleted
+                && !publications.rows().isEmpty()
+                && publications.rows().getFirst().storedNode().equals(DeletedVolume.NODE);
+    }
+
+    /** Whether the volume exists for its users: it is neither deleted nor recoverable. */
+    @Internal
+    public boolean live() {
+        return !deleted && !recoverable();
+    }
+
     /** Whether the volume is deleted, and may still have blocks that no snapshot needs. */
     public boolean needsTrim() {
         return deleted && !trimmed;

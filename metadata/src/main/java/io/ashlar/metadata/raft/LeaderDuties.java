@@ -9,6 +9,7 @@ import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Balancer;
 import io.ashlar.metadata.catalog.CopyWatch;
+import io.ashlar.metadata.catalog.DeletedVolumeExpiry;
 import io.ashlar.metadata.catalog.DrillSpace;
 import io.ashlar.metadata.catalog.GroupState;
 import io.ashlar.metadata.catalog.Handovers;
@@ -105,6 +106,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private final Reconnects reconnects = new Reconnects();
     private final Repairs repairs = new Repairs();
     private final CopyWatch copies = new CopyWatch();
+    private final DeletedVolumeExpiry deletedVolumes = new DeletedVolumeExpiry();
     private final Balancer balancer = new Balancer();
     private final Schedules schedules = new Schedules();
     private final JobScheduler jobs =
@@ -493,6 +495,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             due.addAll(jobs.due(view, observed.nowMillis(), now));
             due.addAll(DrillSpace.due(view, observed));
             due.addAll(MaintenanceExpiry.due(view, observed.nowMillis()));
+            due.addAll(deletedVolumes.due(view, observed.nowMillis()));
             due.addAll(slowDevices.due(view, now));
             problemLogger.poll(() -> Reader.problems(view, observed), System::nanoTime);
         }

@@ -9,6 +9,7 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.CertificateRow;
+import io.ashlar.metadata.model.DeletedVolume;
 import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
@@ -534,6 +535,22 @@ public final class Schema {
                     KeyFormat.EXTENT,
                     message(ExtentReservation.class),
                     StorageFormat.REPLICATION);
+
+    /** The deleted volumes that can be undeleted, by {@code NAME~ID}. */
+    public static final TableSpec<String, DeletedVolume> DELETED_VOLUMES =
+            declare(
+                    "deleted_volumes",
+                    KeyFormat.TEXT,
+                    message(DeletedVolume.class),
+                    StorageFormat.DELETION);
+
+    /** The ids of the volumes with delete protection. */
+    public static final TableSpec<VolumeId, VolumeId> PROTECTED_VOLUMES =
+            declare(
+                    "protected_volumes",
+                    KeyFormat.VOLUME,
+                    KeyFormat.VOLUME.layout(),
+                    StorageFormat.DELETION);
 
     /** Has one row, once the settings were changed. */
     public static final TableSpec<String, DeletionSettings> DELETION_SETTINGS =

@@ -15,6 +15,7 @@ import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.ClusterSettings;
+import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
@@ -157,6 +158,10 @@ final class PairCluster {
 
     UUID newId() {
         return new UUID(0xA, ++ids);
+    }
+
+    void keepDeletedVolumes(Period period) {
+        accepted(new Command.ConfigureDeletion(new DeletionSettings(Optional.of(period), true)));
     }
 
     void addServer(int n) {

@@ -116,6 +116,10 @@ final class PairCommands {
                 new Command.SetLabels(name, Map.of("team", "a"), Set.of(RewriteRow.LABEL)),
                 new Command.SetLabels(name, Map.of(), PairCluster.GOLD.keySet()),
                 new Command.FlattenVolume(id),
+                new Command.ProtectVolume(name, true),
+                new Command.UndeleteVolume(id, ""),
+                new Command.UndeleteVolume(id, "undeleted"),
+                new Command.PurgeVolume(id, 0, ""),
                 new Command.SetLabels(name, Map.of(VolumeCompression.LABEL, "zstd"), Set.of()),
                 new Command.SetSchedule(List.of(name), PairCluster.HOURLY, 0, 1),
                 withToken(new Command.RecordRequest(name, "handover")),
@@ -129,6 +133,7 @@ final class PairCommands {
                     LongOperation.startRewrite(volume, ID, RewriteAttempt.BACKUP, force),
                     new Command.DeleteVolume(name, force),
                     new Command.DeleteVolume(name, force, true),
+                    new Command.DeletePermanently(new Command.DeleteVolume(name, force, true)),
                     new Command.DeleteVolume(name, force, false, true));
         }
     }

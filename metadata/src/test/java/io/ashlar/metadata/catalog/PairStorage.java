@@ -112,7 +112,7 @@ final class PairStorage {
                                 .flatMap(from -> tables.snapshots().get(from.key()))
                                 .isPresent(),
                 "a clone has lost its parent");
-        if (content(row.id()).equals(MIXED)) {
+        if (content(row.id()).equals(MIXED) && !row.recoverable()) {
             Optional<ReplicationRow> group =
                     tables.table(Schema.REPLICATIONS)
                             .get(PairReplication.GROUP)

@@ -1,6 +1,7 @@
 package io.ashlar.metadata.catalog;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
@@ -9,6 +10,7 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.SnapshotRow;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -107,6 +109,69 @@ class PairsTest {
         assertTrue(
                 failures.isEmpty(),
                 () -> failures.size() + " pairs fail:\n" + String.join("\n", failures));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aVolumeThatIsDeletedHalfwayComesBackWithItsContent(LongOperation first) {
+        for (Timing timing : List.of(Timing.HALFWAY, Timing.PLANNED_JUST_BEFORE)) {
+            Situation situation = new Situation(first, Space.ROOM, timing, List.of());
+            PairCluster cluster = situation.afterBeginning();
+            Command delete = new Command.DeleteVolume("db", true, true);
+            cluster.keepDeletedVolumes(PairCluster.HOURLY);
+            if (first.work == PairWorkers.Work.REPLICATION) {
+                assertFalse(cluster.succeeds(delete));
+                continue;
+            }
+            cluster.accepted(delete);
+            cluster.step();
+            cluster.accepted(new Command.UndeleteVolume(cluster.db, ""));
+            boolean continues =
+                    switch (first.work) {
+                        case COPY, FLATTEN -> true;
+                        case REWRITE -> timing == Timing.HALFWAY;
+                        default -> false;
+                    };
+            situation.finish(cluster, continues ? List.of() : List.of(delete));
+            assertNotEquals(PairStorage.MIXED, cluster.storage.content(cluster.db));
+        }
+    }
+
+    /** Each command is planned both before and after the deletion, and applied after it. */
+    @Test
+    void onlyAPurgeKeepsADeletedVolumeFromComingBackWhole() {
+        for (Command command : PairCommands.of(INITIAL)) {
+            for (boolean early : List.of(true, false)) {
+                PairCluster cluster = new PairCluster(INITIAL);
+                cluster.report();
+                cluster.keepDeletedVolumes(PairCluster.HOURLY);
+                List<Event> planned = cluster.planAll(List.of(command));
+                cluster.accepted(new Command.DeleteVolume("db", false, true));
+                (early ? planned : cluster.planAll(List.of(command))).forEach(cluster::apply);
+                cluster.step();
+                if (!early && command.equals(new Command.PurgeVolume(cluster.db, 0, ""))) {
+                    assertTrue(cluster.tables.volumes().get(cluster.db).isEmpty());
+                    continue;
+                }
+                assertTrue(
+                        cluster.volume(cluster.db).recoverable()
+                                || command instanceof Command.UndeleteVolume,
+                        command::toString);
+                cluster.accepted(
+                        new Command.UndeleteVolume(cluster.db, cluster.volume(cluster.db).name()));
+                assertEquals(
+                        INITIAL.snapshots(cluster.db).stream().map(SnapshotRow::key).toList(),
+                        cluster.snapshots(cluster.db).stream().map(SnapshotRow::key).toList(),
+                        command::toString);
+                assertEquals(
+                        PairCluster.GOLD, cluster.volume(cluster.db).labels(), command::toString);
+                assertEquals(
+                        PairCluster.TWO_MIRRORS,
+                        cluster.volume(cluster.db).policy(),
+                        command::toString);
+                assertTrue(cluster.tables.jobs().get(cluster.job).isPresent(), command::toString);
+            }
+        }
     }
 
     private record Situation(

@@ -23,6 +23,7 @@ enum PeriodicTask {
     JOBS(JobScheduler.class),
     DRILL_SPACE(DrillSpace.class),
     MAINTENANCE(MaintenanceExpiry.class),
+    DELETED_VOLUMES(DeletedVolumeExpiry.class),
     SLOW_DEVICES(SlowDevices.class);
 
     private static final int MAX_WAIT_STEPS = 10;
@@ -46,6 +47,7 @@ enum PeriodicTask {
                     case JOBS -> c.jobs.due(c.tables, c.millis, c.nanos);
                     case DRILL_SPACE -> DrillSpace.due(c.tables, c.group().observed());
                     case MAINTENANCE -> MaintenanceExpiry.due(c.tables, c.millis);
+                    case DELETED_VOLUMES -> new DeletedVolumeExpiry().due(c.tables, c.millis);
                     case SLOW_DEVICES -> c.slowDevices.due(c.tables, c.nanos);
                 };
         due.forEach(c.storage::checkAutomatic);
@@ -96,6 +98,10 @@ enum PeriodicTask {
                         new Command.EnterMaintenance(
                                 server(2), Duration.ofMinutes(10), MaintenanceWindow.Check.NONE));
                 c.millis += Duration.ofMinutes(10).toMillis();
+            }
+            case DELETED_VOLUMES -> {
+                c.keepDeletedVolumes(new Period(1));
+                c.submit(new Command.DeleteVolume("base", true, true));
             }
             case SLOW_DEVICES ->
                     c.latencies =

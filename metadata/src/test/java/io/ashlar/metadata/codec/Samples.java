@@ -33,6 +33,7 @@ import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.DaemonName;
+import io.ashlar.metadata.model.DeletedVolume;
 import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.DeviceChecks;
 import io.ashlar.metadata.model.DeviceClass;
@@ -87,6 +88,7 @@ import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Receipt;
 import io.ashlar.metadata.model.ReceiptNumber;
 import io.ashlar.metadata.model.ReceiptRange;
+import io.ashlar.metadata.model.RecoverableVolume;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.metadata.model.RequestResult;
@@ -390,6 +392,21 @@ public final class Samples {
     private static final SelectorRow SELECTOR = new SelectorRow(320, LABELS, SELECTED_BACKUPS);
     private static final Assignment ASSIGNMENT =
             new Assignment(List.of(320L, 321L), Assignment.State.SCHEDULED, 322);
+    private static final DeletionSettings DELETION =
+            new DeletionSettings(Optional.of(new Period(3600)), true);
+    private static final DeletedVolume DELETED =
+            new DeletedVolume(
+                    VOLUME,
+                    "db",
+                    AT,
+                    AT + 1,
+                    true,
+                    new DeletedVolume.Saved(
+                            List.of("old"),
+                            List.of(new DeletedVolume.Schedule(310, SELECTED_BACKUPS, true)),
+                            List.of(ASSIGNMENT),
+                            Optional.of(BACKUP),
+                            Optional.of(REWRITE)));
     private static final SelectedVolume SELECTED =
             new SelectedVolume(
                     VOLUME,
@@ -596,7 +613,14 @@ public final class Samples {
                 new Event.ReplicationChanged(ReplicationSamples.GROUP, 4),
                 new Event.ReplicationDeleted("shop", ReplicationSamples.ID, 12, true),
                 new Event.IdleRecorded(VOLUME, 2, 3),
-                new Event.DeletionConfigured(DeletionSamples.SETTINGS),
+                new Event.DeletionConfigured(DELETION),
+                new Event.VolumeSoftDeleted(
+                        new Event.VolumeDeleted(VOLUME, VOLUME_ROW.lease(), true, true, "db"),
+                        AT,
+                        AT + 1),
+                new Event.VolumeUndeleted(VOLUME, AT, "db", AT + 1),
+                new Event.VolumePurged(VOLUME, AT, "for space"),
+                new Event.VolumeProtected(VOLUME, true),
                 new Event.IdentityAdopted(ReplicationSamples.IDENTITY));
     }
 
@@ -783,7 +807,12 @@ public final class Samples {
                         ReplicationSamples.GROUP.state(),
                         ReplicationSamples.GROUP.status()),
                 new Command.RecordIdle(VOLUME, 2, 3),
-                new Command.ConfigureDeletion(DeletionSamples.SETTINGS),
+                new Command.ConfigureDeletion(DELETION),
+                new Command.DeletePermanently(
+                        new Command.DeleteVolume("db", true, true, true, Optional.of(VOLUME))),
+                new Command.UndeleteVolume(VOLUME, "db"),
+                new Command.PurgeVolume(VOLUME, AT, "for space"),
+                new Command.ProtectVolume("db", true),
                 new Command.AdoptIdentity(ReplicationSamples.IDENTITY));
     }
 
@@ -953,6 +982,7 @@ public final class Samples {
                 new Ask.Of(new Query.ListReplications("s", "sa", 10)),
                 new Ask.Of(new Query.ListRemotes()),
                 new Ask.Of(new Query.ShowDeletion()),
+                new Ask.Of(new Query.ListDeletedVolumes("d", "db~3", 5)),
                 new Ask.Of(new Query.ListAppliedSchedules(VOLUME)),
                 new Ask.Of(new Query.ReadIdentity(VOLUME)));
     }
@@ -1312,7 +1342,7 @@ public final class Samples {
                                                 5,
                                                 60,
                                                 100,
-                                                Optional.of(new PrefixUsage.Bytes(10, 66, 2)))),
+                                                Optional.of(new PrefixUsage.Bytes(10, 66, 2, 0)))),
                                 List.of(VOLUME_USAGE),
                                 "18.3")),
                 new Reply.Answered(new Answer.VolumeUsages(List.of(VOLUME_USAGE))),
@@ -1406,7 +1436,8 @@ public final class Samples {
                         new Answer.TablePart(
                                 List.of(new TableRow.LabelledSnapshot(SNAPSHOT_LABELS)), true)),
                 new Reply.Answered(
-                        new Answer.Contents(List.of(new VolumeContent(VOLUME, "base@s", -1)))),
+                        new Answer.Contents(
+                                List.of(new VolumeContent(VOLUME, "base@s", -1, false)))),
                 new Reply.Answered(new Answer.CompressedVolumes(3, List.of(VOLUME))),
                 new Reply.Answered(
                         new Answer.Replications(
@@ -1429,10 +1460,20 @@ public final class Samples {
                                         new TableRow.Remote(ReplicationSamples.REMOTE),
                                         new TableRow.Replication(ReplicationSamples.GROUP)),
                                 true)),
-                new Reply.Answered(new Answer.Deletion(DeletionSamples.SETTINGS)),
+                new Reply.Answered(new Answer.Deletion(DELETION)),
+                new Reply.Answered(
+                        new Answer.TablePart(List.of(new TableRow.Deletion(DELETION)), true)),
+                new Reply.Answered(
+                        new Answer.DeletedVolumes(
+                                List.of(new RecoverableVolume(VOLUME_ROW, AT, AT + 1)), "db~300")),
+                new Reply.Answered(
+                        new Answer.Contents(List.of(new VolumeContent(VOLUME, "", 1, true)))),
                 new Reply.Answered(
                         new Answer.TablePart(
-                                List.of(new TableRow.Deletion(DeletionSamples.SETTINGS)), true)),
+                                List.of(
+                                        new TableRow.Deleted(DELETED),
+                                        new TableRow.ProtectedVolume(VOLUME)),
+                                true)),
                 new Reply.Answered(
                         new Answer.AppliedSchedules(
                                 List.of(new AppliedSchedule(SELECTED_BACKUPS, true, true, true)))),
@@ -1470,7 +1511,9 @@ public final class Samples {
         tables.table(Schema.SELECTORS).put(SELECTOR.id(), SELECTOR);
         tables.table(Schema.SELECTED).put(VOLUME, SELECTED);
         tables.table(Schema.PROTECTED_JOBS).put(77L, 77L);
-        tables.table(Schema.DELETION_SETTINGS).put(DeletionSettings.KEY, DeletionSamples.SETTINGS);
+        tables.table(Schema.DELETED_VOLUMES).put(DELETED.key(), DELETED);
+        tables.table(Schema.PROTECTED_VOLUMES).put(VOLUME, VOLUME);
+        tables.table(Schema.DELETION_SETTINGS).put(DeletionSettings.KEY, DELETION);
         tables.table(Schema.REMOTES).put("dr", ReplicationSamples.REMOTE);
         tables.table(Schema.REPLICATIONS).put("shop", ReplicationSamples.GROUP);
         tables.table(Schema.REPLICATED).put(VOLUME, new ReplicatedVolume("shop", 1, 2, 3));

@@ -7,6 +7,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.SnapshotPages;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.model.Origin;
+import io.ashlar.metadata.model.RecoverableVolume;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeReference;
@@ -14,6 +15,7 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.report.DeletedSnapshotsReport;
 import io.ashlar.ops.report.DeletedVolumesReport;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -34,6 +36,7 @@ public final class DeletedSnapshots {
     private final Map<VolumeId, Optional<VolumeView>> parents = new HashMap<>();
     private final Map<SnapshotKey, List<String>> users = new TreeMap<>();
     private final Set<VolumeId> retained = new TreeSet<>();
+    private final Map<VolumeId, RecoverableVolume> recoverable = new HashMap<>();
 
     private DeletedSnapshots(MetadataRequests metadata) {
         this.metadata = metadata;
@@ -50,7 +53,10 @@ public final class DeletedSnapshots {
                         .toList());
     }
 
-    /** Lists the deleted volumes that are kept, for their own snapshots or for clones of them. */
+    /**
+     * Lists the deleted volumes that are kept: for the undelete period, for their own snapshots or
+     * for clones of them.
+     */
     public static DeletedVolumesReport volumes(MetadataClient metadata) {
         DeletedSnapshots found = new DeletedSnapshots(MetadataRequests.over(metadata));
         return new DeletedVolumesReport(
@@ -71,12 +77,13 @@ public final class DeletedSnapshots {
         users.keySet().forEach(key -> ids.add(key.volume()));
         return ids.stream()
                 .flatMap(id -> parent(id).stream())
-                .filter(view -> view.volume().deleted())
+                .filter(view -> !view.volume().live())
                 .toList();
     }
 
     private DeletedVolumesReport.Volume describe(VolumeView view) {
         VolumeRow row = view.volume();
+        Optional<RecoverableVolume> kept = Optional.ofNullable(recoverable.get(row.id()));
         return new DeletedVolumesReport.Volume(
                 row.name(),
                 row.id().value(),
@@ -86,7 +93,9 @@ public final class DeletedSnapshots {
                 view.snapshots().stream()
                         .flatMap(snapshot -> users.getOrDefault(snapshot.key(), List.of()).stream())
                         .toList(),
-                VolumeReference.of(view));
+                VolumeReference.of(view),
+                kept.map(each -> Instant.ofEpochSecond(each.deletedMillis() / 1000).toString()),
+                kept.map(each -> Instant.ofEpochSecond(each.expiresMillis() / 1000).toString()));
     }
 
     private void followClones() {
@@ -99,6 +108,13 @@ public final class DeletedSnapshots {
             }
             row.origin().ifPresent(origin -> use(origin, row.name()));
         }
+        for (RecoverableVolume each : new RecoverableVolumes(metadata).list("")) {
+            recoverable.put(each.row().id(), each);
+            retained.add(each.row().id());
+            if (!names.containsKey(each.row().id())) {
+                parent(each.row().id()).ifPresent(this::followRecoverable);
+            }
+        }
         SnapshotPages pages =
                 new SnapshotPages(query -> metadata.ask(query, Answer.Snapshots.class));
         for (SnapshotRow row : pages.all()) {
@@ -107,6 +123,14 @@ public final class DeletedSnapshots {
                 row.origin().ifPresent(origin -> use(origin, volume + "@" + row.name()));
             }
         }
+    }
+
+    private void followRecoverable(VolumeView view) {
+        String name = VolumeReference.of(view);
+        view.volume().origin().ifPresent(origin -> use(origin, name));
+        view.namedSnapshots()
+                .forEach(row ->
+                        row.origin().ifPresent(origin -> use(origin, name + "@" + row.name())));
     }
 
     private void use(Origin origin, String user) {
@@ -152,7 +176,7 @@ public final class DeletedSnapshots {
                                 row.name(),
                                 row.id().value(),
                                 row.sizeBytes(),
-                                volumeOf(key).deleted(),
+                                !volumeOf(key).live(),
                                 users.getOrDefault(key, List.of())));
     }
 }

@@ -4,15 +4,19 @@ import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeRow;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -38,8 +42,12 @@ public final class KeyRewrap {
 
     private VolumeRow encrypted(String name) {
         VolumeRow row =
-                Answers.volume(metadata.ask(new Query.ShowVolume(name, /* retained= */ true)))
-                        .volume();
+                VolumeReference.parse(name).isPresent()
+                        ? new RecoverableVolumes(MetadataRequests.over(metadata)).get(name).row()
+                        : Answers.volume(
+                                        metadata.ask(
+                                                new Query.ShowVolume(name, /* retained= */ true)))
+                                .volume();
         if (row.policy().key().isEmpty()) {
             throw new StorageException(
                     ErrorCode.INVALID, "volume '%s' is not encrypted".formatted(name));
@@ -63,13 +71,29 @@ public final class KeyRewrap {
 
     /** Lists the volumes whose keys are not wrapped by the current master key. */
     private List<VolumeRow> withOldMasterKey() {
-        return Answers.volumePages(metadata).withRetained().all(false).volumes().stream()
+        // The deleted ones are read before and after the others, so that neither a concurrent
+        // deletion nor an undelete hides a volume.
+        Map<VolumeId, VolumeRow> all = new LinkedHashMap<>();
+        addRecoverable(all);
+        Answers.volumePages(metadata)
+                .withRetained()
+                .all(false)
+                .volumes()
+                .forEach(row -> all.put(row.id(), row));
+        addRecoverable(all);
+        return all.values().stream()
                 .filter(row ->
                         row.policy()
                                 .key()
                                 .filter(key -> !key.master().equals(keys.current()))
                                 .isPresent())
                 .toList();
+    }
+
+    private void addRecoverable(Map<VolumeId, VolumeRow> to) {
+        new RecoverableVolumes(MetadataRequests.over(metadata))
+                .list("")
+                .forEach(each -> to.put(each.row().id(), each.row()));
     }
 
     private List<String> rewrap(List<VolumeRow> volumes) {
@@ -84,7 +108,7 @@ public final class KeyRewrap {
                                     || rejected.code() == ErrorCode.NOT_FOUND);
             if (!changed) {
                 Answers.expect(answer, Answer.Volume.class);
-                done.add(volumes.get(i).name());
+                done.add(VolumeReference.of(volumes.get(i), /* hasName= */ true));
             }
         }
         return done;

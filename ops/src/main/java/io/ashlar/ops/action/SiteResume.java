@@ -149,7 +149,9 @@ public final class SiteResume {
                 new VolumeSelection("", Optional.of(VolumeState.UNAVAILABLE), "", 0);
         for (VolumeRow row :
                 Answers.volumePages(metadata).withRetained().all(true, unavailable).volumes()) {
-            lookup.read(new Query.ReadVolume(row.id())).ifPresent(views::add);
+            lookup.read(new Query.ReadVolume(row.id()))
+                    .filter(VolumeReference::hasName)
+                    .ifPresent(views::add);
         }
         views.addAll(lookup.withoutName());
         Map<VolumeId, VolumeCondition> conditions = Conditions.ofViews(metadata, views);

@@ -3,15 +3,20 @@ package io.ashlar.ops.action;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Command.DeleteVolume;
 import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.VolumeContent;
 import io.ashlar.metadata.model.VolumeRow;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Deletes a volume, retrying for a few seconds while it is in use. The retries let a script delete
@@ -48,11 +53,42 @@ public final class VolumeDeletion {
      * @throws StorageException {@code IN_USE} if clients stay attached
      */
     public Answer.Done run(DeleteVolume command, Consumer<String> warnings) {
+        return run(command, /* permanently= */ false, warnings);
+    }
+
+    /** Like {@link #run(DeleteVolume, Consumer)}, and can skip the undelete period. */
+    public Answer.Done run(DeleteVolume command, boolean permanently, Consumer<String> warnings) {
+        Function<Command, Answer.Done> submit =
+                each -> Heartbeats.outwait(() -> Answers.expect(submit(each), Answer.Done.class));
         Optional<RewriteRow> restore = restoreOf(command.name());
-        Answer.Done done =
-                Heartbeats.outwait(() -> Answers.expect(submit(command), Answer.Done.class));
+        Answer.Done done = permanently ? permanently(command, submit) : submit.apply(command);
         restore.ifPresent(row -> RestoreHolds.release(row.id(), row.source(), warnings));
         return done;
+    }
+
+    /**
+     * Deletes a volume that an operation has created and no user has received. It is not kept for
+     * the undelete period.
+     */
+    public static void discard(MetadataRequests metadata, DeleteVolume command) {
+        permanently(command, each -> metadata.submit(each, Answer.Done.class));
+    }
+
+    /** A leader of an earlier version deletes every volume permanently. */
+    private static Answer.Done permanently(
+            DeleteVolume command, Function<Command, Answer.Done> submit) {
+        return Rejections.ifSupported(() -> submit.apply(new Command.DeletePermanently(command)))
+                .orElseGet(() -> submit.apply(command));
+    }
+
+    /** Whether a volume has delete protection. */
+    public static boolean isProtected(MetadataRequests metadata, VolumeId volume) {
+        return Rejections.ifSupported(() ->
+                        metadata.ask(new Query.ShowContents(List.of(volume)), Answer.Contents.class)
+                                .volumes())
+                .orElse(List.of())
+                .stream()
+                .anyMatch(VolumeContent::deleteProtection);
     }
 
     private Optional<RewriteRow> restoreOf(String name) {
@@ -68,7 +104,7 @@ public final class VolumeDeletion {
     }
 
     /** Retries while the volume is in use, and returns the last answer. */
-    Answer submit(DeleteVolume command) {
+    Answer submit(Command command) {
         Answer answer = metadata.submit(command);
         for (int i = 1; i < ATTEMPTS && inUse(answer); i++) {
             pause.run();

@@ -73,7 +73,7 @@ public final class VolumeFlatten {
 
     private VolumeView read(VolumeId id) {
         VolumeView view = metadata.ask(new Query.ReadVolume(id), Answer.Volume.class).view();
-        if (view.volume().deleted()) { // its row names no parent either
+        if (!view.volume().live()) { // its row names no parent either
             throw new StorageException(ErrorCode.NOT_FOUND, "volume '" + name + "' was deleted");
         }
         return view;

@@ -62,8 +62,7 @@ public final class VolumeLookup {
             Optional<VolumeRow> row =
                     read(new Query.ReadVolume(id))
                             .map(VolumeView::volume)
-                            .filter(volume ->
-                                    !volume.deleted() && !DrillVolume.isName(volume.name()));
+                            .filter(volume -> volume.live() && !DrillVolume.isName(volume.name()));
             if (row.isEmpty()) {
                 return new Answer.Volumes(List.of());
             }
@@ -79,7 +78,7 @@ public final class VolumeLookup {
         }
     }
 
-    /** Returns the deleted volumes that are kept only for clones. No list of names has them. */
+    /** Returns the deleted volumes that are kept for clones or for the undelete period. */
     public List<VolumeView> withoutName() {
         return DeletedSnapshots.keptVolumes(metadata).stream()
                 .filter(view -> !VolumeReference.hasName(view))

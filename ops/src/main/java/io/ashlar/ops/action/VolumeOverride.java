@@ -145,7 +145,7 @@ public final class VolumeOverride {
                                         .formatted(
                                                 volume,
                                                 chosen,
-                                                view.volume().deleted() ? " --deleted" : "")));
+                                                view.volume().live() ? "" : " --deleted")));
     }
 
     private OverrideReport report(VolumeView view, ExtentRow extent, boolean done) {

@@ -8,11 +8,10 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.Configure;
 import io.ashlar.metadata.api.Command.ConfigureDeletion;
 import io.ashlar.metadata.api.Command.SwitchBalancer;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Query.ShowStatus;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DeletionSettings;
-import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.action.RecoverableVolumes;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.explain.BalanceSummary;
 import io.ashlar.ops.report.DoneReport;
@@ -83,13 +82,15 @@ final class SettingsCommand implements Runnable {
             session.print(
                     SettingsReport.of(
                             StatusReport.of(now).with(session.withClient(BalanceSummary::ask)),
-                            deletionSettings()));
+                            new RecoverableVolumes(session).settings()));
             return;
         }
         ClusterSettings next = changed(now.settings());
         // These two come first, because they are refused during an upgrade.
         if (deletion) {
-            session.submit(new ConfigureDeletion(changed(deletionSettings())), Answer.Done.class);
+            session.submit(
+                    new ConfigureDeletion(changed(new RecoverableVolumes(session).settings())),
+                    Answer.Done.class);
         }
         balancer.ifPresent(
                 value -> session.submit(new SwitchBalancer(value == OnOff.ON), Answer.Done.class));
@@ -128,13 +129,5 @@ final class SettingsCommand implements Runnable {
                     "--undelete-period takes a period or 'off': " + e.getMessage(),
                     e);
         }
-    }
-
-    /** A leader of an earlier version behaves as with the default settings. */
-    private DeletionSettings deletionSettings() {
-        Answer answer = session.withClient(client -> client.ask(new Query.ShowDeletion()));
-        return answer instanceof Answer.Rejected why && why.code() == ErrorCode.WRONG_VERSION
-                ? DeletionSettings.DEFAULT
-                : Answers.expect(answer, Answer.Deletion.class).settings();
     }
 }

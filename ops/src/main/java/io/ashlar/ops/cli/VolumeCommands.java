@@ -9,6 +9,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.DeleteVolume;
+import io.ashlar.metadata.api.Command.ProtectVolume;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query.ListServers;
 import io.ashlar.metadata.api.Query.ReadVolume;
@@ -17,6 +18,8 @@ import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.HostPaths;
 import io.ashlar.metadata.model.Origin;
+import io.ashlar.metadata.model.RecoverableVolume;
+import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
@@ -30,6 +33,7 @@ import io.ashlar.ops.action.DeletedSnapshots;
 import io.ashlar.ops.action.KeyRewrap;
 import io.ashlar.ops.action.MetadataRequests;
 import io.ashlar.ops.action.PolicyChange;
+import io.ashlar.ops.action.RecoverableVolumes;
 import io.ashlar.ops.action.SpaceQueries;
 import io.ashlar.ops.action.VolumeClone;
 import io.ashlar.ops.action.VolumeCreation;
@@ -52,6 +56,7 @@ import io.ashlar.ops.cli.session.Terminal;
 import io.ashlar.ops.cli.session.Warnings;
 import io.ashlar.ops.csi.Driver;
 import io.ashlar.ops.explain.Conditions;
+import io.ashlar.ops.report.DeletionStateReport;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.DrillsReport;
 import io.ashlar.ops.report.EtagReport;
@@ -61,6 +66,7 @@ import io.ashlar.ops.report.HostPublicationReport;
 import io.ashlar.ops.report.JsonPages;
 import io.ashlar.ops.report.LabelsReport;
 import io.ashlar.ops.report.OverrideReport;
+import io.ashlar.ops.report.PurgeReport;
 import io.ashlar.ops.report.RekeyReport;
 import io.ashlar.ops.report.RenameReport;
 import io.ashlar.ops.report.Report;
@@ -225,7 +231,7 @@ final class VolumeCommands {
             @Option(
                             names = "--deleted",
                             description =
-                                    "Lists instead the deleted volumes that still take space, because their snapshots were kept or have clones.")
+                                    "Lists instead the deleted volumes that still take space, because they can be undeleted, or their snapshots were kept or have clones.")
                     boolean deleted) {
         Map<String, String> labels = LabelArguments.pairs(label == null ? List.of() : label);
         if (id.isPresent() && (id.get() < 1 || deleted || !labels.isEmpty())) {
@@ -304,7 +310,7 @@ final class VolumeCommands {
             @Option(
                             names = "--deleted",
                             description =
-                                    "Also finds a deleted volume that is kept for its snapshots or their clones.")
+                                    "Also finds a deleted volume that is kept for the undelete period, its snapshots or their clones.")
                     boolean deleted) {
         session.print(
                 session.withClient(metadata -> {
@@ -324,13 +330,20 @@ final class VolumeCommands {
                                     report.nvme().stream()
                                             .map(host -> HostPathsReport.of(host, paths))
                                             .toList());
-                    return SpaceQueries.appendTo(
-                            HostPublicationReport.appendTo(
-                                    DrillsReport.ofVolume(metadata, view.volume(), withPaths),
-                                    report.nvme(),
-                                    view),
-                            metadata,
-                            view.volume().id());
+                    Report withSpace =
+                            SpaceQueries.appendTo(
+                                    HostPublicationReport.appendTo(
+                                            DrillsReport.ofVolume(
+                                                    metadata, view.volume(), withPaths),
+                                            report.nvme(),
+                                            view),
+                                    metadata,
+                                    view.volume().id());
+                    return new DeletionStateReport(
+                            withSpace,
+                            VolumeDeletion.isProtected(
+                                    MetadataRequests.over(metadata), view.volume().id()),
+                            view.volume().recoverable());
                 }));
     }
 
@@ -731,7 +744,10 @@ final class VolumeCommands {
         return report.done() ? 0 : 1;
     }
 
-    @Command(name = "delete", description = "Deletes a volume and all its mirrors.")
+    @Command(
+            name = "delete",
+            description =
+                    "Deletes a volume and all its mirrors. If the cluster has an undelete period, the data is kept until that ends.")
     void delete(
             @Mixin IfMatchOption condition,
             @Parameters(paramLabel = "NAME") String name,
@@ -751,6 +767,11 @@ final class VolumeCommands {
                                     "Keeps the volume's snapshots, which can still be read and cloned. Its name stays reserved until the last of them is deleted.")
                     boolean keepSnapshots,
             @Option(
+                            names = "--purge",
+                            description =
+                                    "Frees its space at once, without keeping it for the undelete period.")
+                    boolean purge,
+            @Option(
                             names = "--yes",
                             description =
                                     "Does not ask for confirmation. The prompt appears only in an "
@@ -765,8 +786,86 @@ final class VolumeCommands {
         DeleteVolume command = new DeleteVolume(name, force, snapshots, keepSnapshots);
         Warnings warnings = new Warnings(session, progress);
         session.withClient(metadata ->
-                new VolumeDeletion(condition.on(metadata, name)).run(command, warnings));
+                new VolumeDeletion(condition.on(metadata, name)).run(command, purge, warnings));
         warnings.succeeded();
         session.print(new DoneReport("deleted", name));
+    }
+
+    @Command(
+            name = "undelete",
+            description =
+                    "Brings a deleted volume back within the undelete period, with its id, snapshots, settings, labels and schedules. It has no publications.")
+    void undelete(
+            @Parameters(
+                            paramLabel = "NAME",
+                            description =
+                                    "The name that it had, or NAME~ID if several deleted volumes had it.")
+                    String name,
+            @Option(names = "--as", paramLabel = "NEW", description = "Gives it another name.")
+                    Optional<String> newName) {
+        RecoverableVolumes deleted = new RecoverableVolumes(session);
+        RecoverableVolume found = deleted.get(name);
+        VolumeRow volume = deleted.undelete(found, newName.orElse(found.row().name())).volume();
+        Warnings warnings = new Warnings(session, progress);
+        RewriteRow.describe(volume)
+                .ifPresent(what ->
+                        warnings.accept(
+                                "the %s was interrupted: finish or undo it, see 'ashlar rewrite list'"
+                                        .formatted(what)));
+        warnings.succeeded();
+        session.print(new DoneReport("undeleted", volume.name()));
+    }
+
+    @Command(
+            name = "purge",
+            description =
+                    "Frees the space of a deleted volume now. It can then no longer be undeleted.")
+    void purge(
+            @Parameters(
+                            paramLabel = "NAME",
+                            arity = "0..1",
+                            description =
+                                    "The name that it had, or NAME~ID if several deleted volumes had it.")
+                    Optional<String> name,
+            @Option(names = "--all", description = "Purges all deleted volumes.") boolean all,
+            @Option(
+                            names = "--yes",
+                            description =
+                                    "Does not ask for confirmation. The prompt appears only in an interactive shell, never in a script.")
+                    boolean yes) {
+        if (all == name.isPresent()) {
+            throw new StorageException(ErrorCode.INVALID, "name one deleted volume, or add --all");
+        }
+        RecoverableVolumes deleted = new RecoverableVolumes(session);
+        List<RecoverableVolume> found =
+                name.map(one -> List.of(deleted.get(one))).orElseGet(() -> deleted.list(""));
+        if (!yes
+                && !found.isEmpty()
+                && session.format() == OutputFormat.TEXT
+                && Terminal.isInteractive()) {
+            Terminal.confirm(
+                    "Permanently remove the data of %s?"
+                            .formatted(
+                                    found.size() == 1
+                                            ? found.getFirst().reference()
+                                            : found.size() + " deleted volumes"));
+        }
+        found.forEach(deleted::purge);
+        session.print(new PurgeReport(found.stream().map(RecoverableVolume::reference).toList()));
+    }
+
+    @Command(
+            name = "protect",
+            description =
+                    "Turns on delete protection: every deletion of the volume is refused, even with --force.")
+    void protect(@Parameters(paramLabel = "NAME") String name) {
+        session.submit(new ProtectVolume(name, true), Answer.Done.class);
+        session.print(new DoneReport("protected", name));
+    }
+
+    @Command(name = "unprotect", description = "Turns off a volume's delete protection.")
+    void unprotect(@Parameters(paramLabel = "NAME") String name) {
+        session.submit(new ProtectVolume(name, false), Answer.Done.class);
+        session.print(new DoneReport("unprotected", name));
     }
 }

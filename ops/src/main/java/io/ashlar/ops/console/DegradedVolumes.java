@@ -64,7 +64,7 @@ final class DegradedVolumes {
     private void add(Found found) {
         read++;
         boolean lacksMirrors = found.health.reachable() < found.row.policy().mirrors();
-        if (lacksMirrors && !found.row.deleted()) {
+        if (lacksMirrors && found.row.live()) {
             if (found.health.reachable() == 0) {
                 unavailable++;
             } else {

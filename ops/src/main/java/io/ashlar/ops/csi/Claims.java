@@ -3,9 +3,13 @@ package io.ashlar.ops.csi;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
+import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.ClaimName;
+import io.ashlar.ops.action.RecoverableVolumes;
+import io.ashlar.ops.action.VolumeDeletion;
 import io.ashlar.ops.csi.message.ControllerCalls.CreateVolume;
 import io.ashlar.ops.csi.message.Volume.Range;
 import java.util.Map;
@@ -20,6 +24,8 @@ import org.slf4j.LoggerFactory;
  */
 final class Claims {
 
+    private static final Logger LOG = LoggerFactory.getLogger(Claims.class);
+
     /** The provisioner adds these parameters if it runs with {@code --extra-create-metadata}. */
     private static final String NAMESPACE = "csi.storage.k8s.io/pvc/namespace";
 
@@ -27,8 +33,6 @@ final class Claims {
 
     /** The owner of the temporary claim that Velero's data mover fills. */
     private static final String VELERO_DOWNLOAD = "DataDownload";
-
-    private static final Logger LOG = LoggerFactory.getLogger(Claims.class);
 
     /**
      * What remains to be done after {@link #prepare}.
@@ -160,9 +164,31 @@ final class Claims {
                 new Restores.Request(volume, claim, source, from, size, policy, encrypted));
     }
 
-    /** Removes what the volume's class has added, before the volume is deleted. */
-    void release(String volume) {
+    /** Stops the restore of a volume that is to be deleted. */
+    void cancelRestore(String volume) {
         restores.discard(volume);
-        new ClusterRequests(cluster).findVolume(volume).ifPresent(schedules::removeSnapshots);
+    }
+
+    /** Deletes a volume and the scheduled snapshots of its class. Other snapshots stay in use. */
+    void delete(String volume) {
+        ClusterRequests requests = new ClusterRequests(cluster);
+        Optional<VolumeRow> found = requests.findVolume(volume);
+        if (found.isPresent()
+                && new RecoverableVolumes(requests).settings().undeletePeriod().isPresent()
+                && schedules.ownsAllSnapshots(found.get())) {
+            // In one step, so that an undelete brings back the schedule and its snapshots.
+            Command.DeleteVolume whole =
+                    new Command.DeleteVolume(
+                            volume,
+                            /* force= */ false,
+                            /* snapshots= */ true,
+                            /* keepSnapshots= */ false,
+                            found.map(VolumeRow::id));
+            cluster.access()
+                    .withClient(metadata -> new VolumeDeletion(metadata).run(whole, LOG::warn));
+        } else {
+            found.ifPresent(schedules::removeSnapshots);
+            cluster.delete(volume);
+        }
     }
 }

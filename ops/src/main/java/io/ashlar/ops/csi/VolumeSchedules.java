@@ -177,17 +177,33 @@ final class VolumeSchedules {
      * refers to them, so they would keep the deleted volume's data for ever.
      */
     void removeSnapshots(VolumeRow volume) {
-        String period = volume.labels().get(SNAPSHOT_LABEL);
-        if (period == null || !volume.publications().rows().isEmpty()) {
-            return; // the deletion of a published volume is refused
+        // The deletion of a published volume is refused.
+        if (volume.publications().rows().isEmpty()) {
+            snapshotSchedule(volume).ifPresent(id -> remove(new Command.RemoveSchedule(id, true)));
         }
-        for (ScheduleRow row :
-                cluster.ask(new Query.ListSchedules(), Answer.Schedules.class).schedules()) {
-            if (row.volumes().equals(List.of(volume.id()))
-                    && row.every().toString().equals(period)) {
-                remove(new Command.RemoveSchedule(row.id(), true));
-            }
-        }
+    }
+
+    /** Whether a volume has a snapshot schedule from its class, and no other snapshots. */
+    boolean ownsAllSnapshots(VolumeRow volume) {
+        return snapshotSchedule(volume)
+                .filter(id ->
+                        NamedSnapshot.ofVolume(cluster, volume.name()).stream()
+                                .allMatch(each -> each.row().schedule() == id))
+                .isPresent();
+    }
+
+    private Optional<Long> snapshotSchedule(VolumeRow volume) {
+        return Optional.ofNullable(volume.labels().get(SNAPSHOT_LABEL))
+                .flatMap(period ->
+                        cluster
+                                .ask(new Query.ListSchedules(), Answer.Schedules.class)
+                                .schedules()
+                                .stream()
+                                .filter(row ->
+                                        row.volumes().equals(List.of(volume.id()))
+                                                && row.every().toString().equals(period))
+                                .map(ScheduleRow::id)
+                                .findFirst());
     }
 
     private void remove(Command removal) {

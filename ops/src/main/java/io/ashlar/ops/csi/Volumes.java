@@ -11,12 +11,15 @@ import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.FreeCapacity;
 import io.ashlar.ops.action.MetadataRequests;
 import io.ashlar.ops.action.VolumeCreation;
+import io.ashlar.ops.action.VolumeDeletion;
 import io.ashlar.ops.action.VolumeLabels;
 import io.ashlar.ops.action.VolumePolicyChange;
 import io.ashlar.ops.csi.message.Capability;
@@ -263,12 +266,13 @@ final class Volumes {
         return locks.run(
                 name,
                 () -> {
-                    claims.release(name);
+                    find(name).ifPresent(view -> checkNotProtected(view.volume()));
+                    claims.cancelRestore(name);
                     temporarySnapshots(name).forEach(each -> cluster.delete(each.name()));
                     try {
-                        cluster.delete(name);
+                        claims.delete(name);
                     } catch (StorageException e) {
-                        // An older leader cannot keep the volume's snapshots.
+                        // It was protected meanwhile, or an older leader cannot keep its snapshots.
                         if (e.code() == ErrorCode.CONFLICT) {
                             throw new CallFailure(
                                     Status.FAILED_PRECONDITION, String.valueOf(e.getMessage()));
@@ -278,6 +282,15 @@ final class Volumes {
                     }
                     return new Done();
                 });
+    }
+
+    /** The leader would refuse only the last step, after snapshots were deleted. */
+    private void checkNotProtected(VolumeRow volume) {
+        if (VolumeDeletion.isProtected(new ClusterRequests(cluster), volume.id())) {
+            throw new CallFailure(
+                    Status.FAILED_PRECONDITION,
+                    Rejections.ofProtectedVolume(volume.name()).message());
+        }
     }
 
     /**

@@ -168,7 +168,7 @@ public record Overview(
         List<VolumeRow> volumes = new ArrayList<>();
         List<VolumeHealth> health = new ArrayList<>();
         for (int i = 0; i < all.volumes().size(); i++) {
-            if (!all.volumes().get(i).deleted()) {
+            if (all.volumes().get(i).live()) {
                 volumes.add(all.volumes().get(i));
                 all.healthOf(i).ifPresent(health::add);
             }

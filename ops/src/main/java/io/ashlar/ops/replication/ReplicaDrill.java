@@ -3,12 +3,12 @@ package io.ashlar.ops.replication;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.replication.ReplicationPoint;
 import io.ashlar.metadata.model.replication.ReplicationView;
 import io.ashlar.ops.action.MetadataRequests;
 import io.ashlar.ops.action.VolumeCreation;
+import io.ashlar.ops.action.VolumeDeletion;
 import io.ashlar.ops.report.Report;
 import java.util.List;
 import java.util.Map;
@@ -81,7 +81,7 @@ public final class ReplicaDrill {
                             .toList();
             if (!own.equals(clones)) {
                 own.forEach(clone ->
-                        metadata.submit(new Command.DeleteVolume(clone, false), Answer.Done.class));
+                        VolumeDeletion.discard(metadata, new Command.DeleteVolume(clone, false)));
                 throw e;
             }
         }

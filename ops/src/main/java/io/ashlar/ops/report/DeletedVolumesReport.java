@@ -3,8 +3,9 @@ package io.ashlar.ops.report;
 import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import java.util.List;
+import java.util.Optional;
 
-/** The deleted volumes that still take space, because of their snapshots. */
+/** The deleted volumes that still take space, because they can be undeleted or have snapshots. */
 @Internal
 public record DeletedVolumesReport(List<Volume> volumes) implements Report {
 
@@ -16,6 +17,8 @@ public record DeletedVolumesReport(List<Volume> volumes) implements Report {
      * @param snapshots the names of the snapshots that were kept
      * @param usedBy the clones, and the snapshots of clones as VOLUME@NAME, that read from it
      * @param reference the text that names it in commands: its name, or NAME~ID once that is free
+     * @param deletedAt when it was deleted; empty unless it can be undeleted
+     * @param expiresAt when its undelete period ends
      */
     public record Volume(
             String name,
@@ -24,7 +27,9 @@ public record DeletedVolumesReport(List<Volume> volumes) implements Report {
             int mirrors,
             List<String> snapshots,
             List<String> usedBy,
-            String reference) {}
+            String reference,
+            Optional<String> deletedAt,
+            Optional<String> expiresAt) {}
 
     @Override
     public String text() {
@@ -39,6 +44,10 @@ public record DeletedVolumesReport(List<Volume> volumes) implements Report {
                     DeletedSnapshotsReport.cell(v.snapshots),
                     DeletedSnapshotsReport.cell(v.usedBy));
         }
-        return table.toString();
+        TextTable times = new TextTable("CAN BE UNDELETED", "DELETED AT", "EXPIRES AT");
+        List<Volume> recoverable = volumes.stream().filter(v -> v.expiresAt.isPresent()).toList();
+        recoverable.forEach(
+                v -> times.row(v.reference, v.deletedAt.orElseThrow(), v.expiresAt.orElseThrow()));
+        return table + (recoverable.isEmpty() ? "" : "\n\n" + times);
     }
 }

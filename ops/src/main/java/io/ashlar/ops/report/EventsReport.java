@@ -105,7 +105,23 @@ public record EventsReport(List<Event> events) implements Report {
             case SELECTOR_UNMATCHED ->
                     "volume %s no longer matches selector %s, which schedules %s"
                             .formatted(row.volume(), row.other(), row.text());
-            case VOLUME_DELETED -> "volume " + row.volume() + " was deleted";
+            case VOLUME_DELETED ->
+                    "volume "
+                            + row.volume()
+                            + " was deleted"
+                            + (row.count() == 0
+                                    ? ""
+                                    : ", and can be undeleted until "
+                                            + Instant.ofEpochSecond(row.count() / 1000));
+            case VOLUME_UNDELETED ->
+                    "volume %s (id %s) was undeleted".formatted(row.volume(), row.count());
+            case VOLUME_PURGED ->
+                    "deleted volume %s~%s was purged %s"
+                            .formatted(row.volume(), row.count(), row.text())
+                            .strip();
+            case VOLUME_PROTECTED -> "volume " + row.volume() + " is protected from deletion";
+            case VOLUME_UNPROTECTED ->
+                    "volume " + row.volume() + " is no longer protected from deletion";
             case VOLUME_TAKEN_OVER ->
                     row.server() + " took over volume " + row.volume() + " from " + row.other();
             case MIRROR_LEFT ->

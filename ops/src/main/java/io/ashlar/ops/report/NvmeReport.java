@@ -64,7 +64,7 @@ public record NvmeReport(
                         .map(port -> port.address().toString())
                         .toList();
         List<NvmeReport> reports = new ArrayList<>();
-        if (!volume.deleted()) {
+        if (volume.live()) {
             SubsystemNqn nqn = new SubsystemNqn(cluster, volume.id(), Optional.empty());
             UUID uuid = adopted.map(DiskIdentity::uuid).orElseGet(nqn::namespaceUuid);
             reports.addAll(of(volume.name(), nqn, uuid, volume.publications(), addresses));

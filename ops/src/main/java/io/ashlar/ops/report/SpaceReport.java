@@ -74,7 +74,10 @@ public record SpaceReport(
             @JsonPropertyDescription("The part of that quota that is not reserved.")
                     Optional<Long> freeBytes,
             @JsonPropertyDescription("The data that snapshots refer to, counted for one mirror.")
-                    Optional<Long> snapshotDataBytes) {
+                    Optional<Long> snapshotDataBytes,
+            @JsonPropertyDescription(
+                            "The part of `usedBytes` in deleted volumes that can be undeleted.")
+                    Optional<Long> deletedBytes) {
 
         private static PrefixSpace of(PrefixUsage usage) {
             Optional<Long> limit = Optional.of(usage.storedLimit()).filter(bytes -> bytes > 0);
@@ -89,14 +92,16 @@ public record SpaceReport(
                     usage.provisionedBytes(),
                     reserved,
                     limit.flatMap(quota -> reserved.map(bytes -> Math.max(0, quota - bytes))),
-                    usage.bytes().map(PrefixUsage.Bytes::snapshotData));
+                    usage.bytes().map(PrefixUsage.Bytes::snapshotData),
+                    usage.bytes().map(PrefixUsage.Bytes::recoverable));
         }
     }
 
     /** One volume. */
     @Internal
     public record SpaceUser(
-            @JsonPropertyDescription("`NAME~ID` for a deleted volume that only clones keep.")
+            @JsonPropertyDescription(
+                            "`NAME~ID` for a deleted volume that can be undeleted, or that only clones keep.")
                     String name,
             long id,
             boolean deleted,
@@ -195,7 +200,20 @@ public record SpaceReport(
                 + "\n\n"
                 + volumeTable()
                 + compression(volumes)
+                + deleted()
                 + next.map(cursor -> "\n\nmore volumes follow: add --after " + cursor).orElse("");
+    }
+
+    /** The first prefix includes all others. */
+    private String deleted() {
+        return prefixes.stream()
+                .findFirst()
+                .flatMap(PrefixSpace::deletedBytes)
+                .filter(bytes -> bytes > 0)
+                .map(bytes ->
+                        "\n\ndeleted volumes hold %s until they expire or are purged: see 'ashlar volume list --deleted'"
+                                .formatted(new ByteSize(bytes)))
+                .orElse("");
     }
 
     private TextTable classTable() {

@@ -43,6 +43,10 @@ class AccessTest {
             createVolume PVA {'name':'VOLUME','size':1}
             getVolume pvPVA
             deleteVolume PVA
+            setDeleteProtection PVA {'enabled':false}
+            listDeletedVolumes pvPVA
+            undeleteVolume PVA {}
+            purgeVolume PVA
             getPlacement pvPVA
             getSpace pvPVA
             getVolumeSpace pvPVA
@@ -172,7 +176,7 @@ class AccessTest {
                                 .replaceAll("\\{(job|device)}", FakeCluster.DEVICE)
                                 .replace("{store}", "main")
                                 .replace("{replication}", "{volume}")
-                                .replaceAll("\\{(schedule|selector|group|point)}", "999")
+                                .replaceAll("\\{(schedule|selector|group|point|id)}", "999")
                                 .replace("{server}", "server-1")
                                 .replace(
                                         "/stream",
@@ -225,11 +229,12 @@ class AccessTest {
             clients.forEach((kind, client) -> {
                 ApiClient.Reply reply = client.send(probe.on("a-missing"));
                 String context = probe.id + " by " + kind + ": " + reply.text();
-                boolean aboutAnUnknownSchedule =
-                        probe.id.startsWith("unschedule") && kind.equals("P");
+                boolean aboutAnUnknownId =
+                        probe.id.matches("unschedule.*|undeleteVolume|purgeVolume")
+                                && kind.equals("P");
                 assertEquals(
                         !probe.allowed.contains(kind),
-                        reply.status() == 403 && !aboutAnUnknownSchedule,
+                        reply.status() == 403 && !aboutAnUnknownId,
                         context);
                 assertTrue(reply.status() < 500 && reply.status() != 401, context);
             });
@@ -265,7 +270,7 @@ class AccessTest {
                         .filter(probe -> probe.allowed.contains("P"))
                         .filter(probe -> !probe.on("x").equals(probe.on("y")))
                         .toList();
-        assertEquals(45, naming.size());
+        assertEquals(46, naming.size());
         for (Probe probe : naming) {
             ApiClient.Reply reply = tenant.send(probe.on("b-secret"));
             reply.expectProblem(403, "DENIED", "start with 'a-'");

@@ -23,7 +23,11 @@ class CatalogCommandsTest {
             """
             volume clone: PlanSnapshots CloneSnapshot DeleteSnapshot
             volume create: CreateVolume DeleteVolume
-            volume delete: DeleteVolume
+            volume delete: DeleteVolume DeletePermanently
+            volume undelete: UndeleteVolume
+            volume purge: PurgeVolume
+            volume protect: ProtectVolume
+            volume unprotect: ProtectVolume
             volume flatten: FlattenVolume
             volume grow: GrowVolume
             volume import: StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot

@@ -311,4 +311,17 @@ class SpaceCliTest {
         assertEquals(
                 1, run("token create t --role volumes --quota-bytes 1GiB --quota-snapshots 5"));
     }
+
+    @Test
+    void dfShowsWhatDeletedVolumesHold() {
+        reportSizes();
+        succeeds("settings --undelete-period 1d");
+        succeeds("volume delete golden --snapshots");
+        succeeds("df");
+        assertTrue(out.contains("golden~1 (deleted)"), out);
+        assertTrue(out.contains("deleted volumes hold 10MiB"), out);
+        succeeds("volume purge golden");
+        succeeds("df");
+        assertFalse(out.contains("deleted volumes hold"), out);
+    }
 }

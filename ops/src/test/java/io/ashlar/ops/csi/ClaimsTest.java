@@ -11,6 +11,7 @@ import io.ashlar.common.config.Period;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
 import io.ashlar.metadata.api.Answer;
@@ -18,6 +19,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.BackupTask;
+import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.Recurrence;
@@ -370,6 +372,32 @@ class ClaimsTest {
         assertEquals(
                 List.of(new Command.RemoveSchedule(schedule, true)),
                 commands.stream().filter(Command.RemoveSchedule.class::isInstance).toList());
+    }
+
+    @Test
+    void aProtectedVolumeLosesNothingWithItsClaim() {
+        create("1", claim("1", "", SCHEDULES));
+        catalog.submit(new Command.ProtectVolume("pvc-1", true));
+        commands.clear();
+        assertEquals(
+                Status.FAILED_PRECONDITION,
+                assertThrows(CallFailure.class, () -> call("DeleteVolume", new OneVolume("pvc-1")))
+                        .status());
+        assertEquals(List.of(), commands);
+    }
+
+    @Test
+    void anUndeletedVolumeHasTheSchedulesOfItsClass() {
+        catalog.submit(
+                new Command.ConfigureDeletion(
+                        new DeletionSettings(Optional.of(Period.parse("1d")), true)));
+        create("1", claim("1", "", SCHEDULES));
+        VolumeId id = volume("pvc-1").id();
+        call("DeleteVolume", new OneVolume("pvc-1"));
+        call("DeleteVolume", new OneVolume("pvc-1"));
+        assertFalse(exists("pvc-1"));
+        catalog.submit(new Command.UndeleteVolume(id, ""));
+        assertScheduled("pvc-1");
     }
 
     @Test

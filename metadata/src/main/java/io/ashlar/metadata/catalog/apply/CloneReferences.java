@@ -68,7 +68,7 @@ final class CloneReferences {
         }
     }
 
-    private static void releaseName(Tables tables, VolumeRow volume) {
+    static void releaseName(Tables tables, VolumeRow volume) {
         if (!Views.hasName(tables, volume)
                 && tables.names().get(volume.name()).equals(Optional.of(volume.id()))) {
             tables.names().remove(volume.name());

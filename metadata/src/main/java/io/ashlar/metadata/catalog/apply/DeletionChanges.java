@@ -1,12 +1,28 @@
 package io.ashlar.metadata.catalog.apply;
 
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.rules.DeletionRule;
+import io.ashlar.metadata.catalog.rules.QuotaRule;
+import io.ashlar.metadata.catalog.rules.RenameRule;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.DeletedVolume;
 import io.ashlar.metadata.model.DeletionSettings;
+import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 
-/** Applies changes of the settings for deletion. */
+/**
+ * Applies the events that delete, undelete, purge or protect a volume, or change the settings for
+ * deletion.
+ */
 final class DeletionChanges {
 
     private static final ApplyResult DONE = new ApplyResult.Applied(new Answer.Done());
@@ -16,5 +32,140 @@ final class DeletionChanges {
     static ApplyResult configured(Tables tables, Event.DeletionConfigured e) {
         tables.table(Schema.DELETION_SETTINGS).put(DeletionSettings.KEY, e.settings());
         return DONE;
+    }
+
+    static ApplyResult protect(Tables tables, Event.VolumeProtected e) {
+        if (tables.volumes().get(e.volume()).filter(VolumeRow::live).isEmpty()) {
+            return new Stale("volume " + e.volume() + " was deleted meanwhile");
+        }
+        if (e.enabled()) {
+            tables.table(Schema.PROTECTED_VOLUMES).put(e.volume(), e.volume());
+        } else {
+            tables.table(Schema.PROTECTED_VOLUMES).remove(e.volume());
+        }
+        return DONE;
+    }
+
+    static ApplyResult deleted(Tables tables, Event.VolumeDeleted e) {
+        return ifUnchanged(
+                tables, e, volume -> deletePermanently(tables, volume, e.keepSnapshots()));
+    }
+
+    private static ApplyResult ifUnchanged(
+            Tables tables, Event.VolumeDeleted e, Consumer<VolumeRow> delete) {
+        Optional<VolumeRow> row =
+                tables.volumes()
+                        .get(e.volume())
+                        .filter(v -> e.snapshots() ? Views.hasName(tables, v) : v.live())
+                        .filter(v -> e.name().isEmpty() || v.name().equals(e.name()))
+                        .filter(v -> v.lease().equals(e.expected()));
+        if (row.isEmpty()) {
+            return new Stale(
+                    "volume " + e.volume() + " is gone, or was granted or renamed meanwhile");
+        }
+        VolumeRow volume = row.get();
+        if (!e.snapshots()
+                && !e.keepSnapshots()
+                && !Views.keptSnapshots(tables, volume.id()).isEmpty()) {
+            return new Stale("volume " + e.volume() + " got a snapshot meanwhile");
+        }
+        delete.accept(volume);
+        return DONE;
+    }
+
+    private static void deletePermanently(Tables tables, VolumeRow volume, boolean keepSnapshots) {
+        Optional<DeletedVolume> kept = DeletionRule.find(tables, volume.id());
+        CloneReferences.delete(
+                tables,
+                kept.isPresent()
+                        ? volume.published(volume.publications().empty())
+                        : RewriteChanges.remove(tables, volume),
+                keepSnapshots);
+        kept.ifPresent(row -> tables.table(Schema.DELETED_VOLUMES).remove(row.key()));
+    }
+
+    static ApplyResult softDeleted(Tables tables, Event.VolumeSoftDeleted e) {
+        if (tables.volumes().get(e.deletion().volume()).filter(VolumeRow::deleted).isPresent()) {
+            return new Stale("volume " + e.deletion().volume() + " was purged meanwhile");
+        }
+        return ifUnchanged(tables, e.deletion(), volume -> keep(tables, volume, e));
+    }
+
+    private static void keep(Tables tables, VolumeRow volume, Event.VolumeSoftDeleted e) {
+        DeletedVolume row =
+                DeletionRule.find(tables, volume.id())
+                        .map(earlier -> earlier.withSnapshotsDeleted().keptUntil(e.expiresMillis()))
+                        .orElseGet(() ->
+                                new DeletedVolume(
+                                        volume.id(),
+                                        volume.name(),
+                                        e.atMillis(),
+                                        e.expiresMillis(),
+                                        e.deletion().keepSnapshots(),
+                                        SavedVolumeState.remove(tables, volume)));
+        tables.table(Schema.DELETED_VOLUMES).put(row.key(), row);
+        for (SnapshotRow snapshot : Views.namedSnapshots(tables, volume.id())) {
+            if (!snapshot.taken()) {
+                CloneReferences.delete(tables, snapshot);
+            } else if (!row.keepSnapshots()) {
+                HoldChanges.forget(tables, snapshot.key());
+                if (!snapshot.publications().rows().isEmpty()) {
+                    tables.snapshots()
+                            .put(
+                                    snapshot.key(),
+                                    snapshot.withPublications(snapshot.publications().empty()));
+                }
+            }
+        }
+        VolumeRow before = tables.volumes().get(volume.id()).orElseThrow();
+        VolumeRow fenced =
+                before.published(
+                        new Publications(before.publications().changes(), List.of())
+                                .with(
+                                        DeletedVolume.NODE,
+                                        /* readOnly= */ true,
+                                        /* shared= */ false));
+        tables.volumes().put(volume.id(), fenced);
+        RewriteChanges.countChange(tables, before);
+        CloneReferences.releaseName(tables, fenced);
+    }
+
+    static ApplyResult undeleted(Tables tables, Event.VolumeUndeleted e) {
+        Optional<DeletedVolume> row = find(tables, e.volume(), e.deletedMillis());
+        if (row.isEmpty() || RenameRule.isTaken(tables, e.name(), e.volume())) {
+            return new Stale("volume " + e.volume() + " or the name '" + e.name() + "' changed");
+        }
+        VolumeRow before = tables.volumes().get(e.volume()).orElseThrow();
+        if (Views.hasName(tables, before)) {
+            tables.names().remove(before.name());
+            QuotaRule.charge(tables, before.name(), -before.sizeBytes(), -1);
+        }
+        tables.names().put(e.name(), e.volume());
+        QuotaRule.charge(tables, e.name(), before.sizeBytes(), 1);
+        tables.table(Schema.DELETED_VOLUMES).remove(row.get().key());
+        RewriteChanges.countChange(tables, before);
+        SavedVolumeState.restore(
+                tables,
+                before.published(before.publications().empty()).withNames(e.name(), List.of()),
+                row.get(),
+                e.atMillis());
+        return new ApplyResult.Applied(
+                new Answer.Volume(Views.volume(tables, e.volume()).orElseThrow()));
+    }
+
+    static ApplyResult purged(Tables tables, Event.VolumePurged e) {
+        Optional<DeletedVolume> row = find(tables, e.volume(), e.deletedMillis());
+        if (row.isEmpty()) {
+            return new Stale("volume " + e.volume() + " was undeleted or purged meanwhile");
+        }
+        deletePermanently(
+                tables, tables.volumes().get(e.volume()).orElseThrow(), row.get().keepSnapshots());
+        return DONE;
+    }
+
+    private static Optional<DeletedVolume> find(
+            Tables tables, VolumeId volume, long deletedMillis) {
+        return DeletionRule.find(tables, volume)
+                .filter(row -> row.deletedMillis() == deletedMillis);
     }
 }

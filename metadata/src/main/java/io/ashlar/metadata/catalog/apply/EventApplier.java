@@ -41,7 +41,11 @@ public final class EventApplier {
             case Event.SnapshotPublished e -> SnapshotChanges.published(tables, e);
             case Event.NvmeAdvertised e -> ServerChanges.nvmeAdvertised(tables, e);
             case Event.VolumeConfigured e -> VolumeChanges.configured(tables, e);
-            case Event.VolumeDeleted e -> VolumeChanges.deleted(tables, e);
+            case Event.VolumeDeleted e -> DeletionChanges.deleted(tables, e);
+            case Event.VolumeSoftDeleted e -> DeletionChanges.softDeleted(tables, e);
+            case Event.VolumeUndeleted e -> DeletionChanges.undeleted(tables, e);
+            case Event.VolumePurged e -> DeletionChanges.purged(tables, e);
+            case Event.VolumeProtected e -> DeletionChanges.protect(tables, e);
             case Event.DeletionConfigured e -> DeletionChanges.configured(tables, e);
             case Event.SnapshotsPlanned e -> SnapshotChanges.planned(tables, e);
             case Event.SnapshotTaken e -> SnapshotChanges.taken(tables, e);

@@ -21,9 +21,7 @@ final class NamingChanges {
 
     static ApplyResult renamed(Tables tables, Event.VolumeRenamed e) {
         Optional<VolumeRow> row =
-                tables.volumes()
-                        .get(e.volume())
-                        .filter(v -> !v.deleted() && v.name().equals(e.from()));
+                tables.volumes().get(e.volume()).filter(v -> v.live() && v.name().equals(e.from()));
         if (row.isEmpty() || RenameRule.isTaken(tables, e.to(), e.volume())) {
             return new Stale("volume " + e.volume() + " or the name '" + e.to() + "' changed");
         }
@@ -45,7 +43,7 @@ final class NamingChanges {
     static ApplyResult labelled(Tables tables, Event.VolumeLabelled e) {
         return tables.volumes()
                 .get(e.volume())
-                .filter(v -> !v.deleted() && v.labels().equals(e.expected()))
+                .filter(v -> v.live() && v.labels().equals(e.expected()))
                 .map(v -> {
                     if (VolumeCompression.of(e.expected()) != VolumeCompression.of(e.next())) {
                         CompressionRule.changed(tables);

@@ -24,7 +24,7 @@ final class RewriteChanges {
                 tables.volumes()
                         .get(e.row().volume())
                         .filter(row ->
-                                !row.deleted()
+                                row.live()
                                         && row.publications().changes() == e.publicationChanges());
         Optional<RewriteRow> earlier = tables.rewrites().get(e.row().volume());
         if (found.isEmpty()
@@ -34,15 +34,20 @@ final class RewriteChanges {
         }
         VolumeRow volume = found.get();
         RewriteRow row = earlier.map(before -> before.takenOverBy(e.row())).orElse(e.row());
+        put(tables, volume, row);
+        return new Applied(new Answer.Rewrites(List.of(row), false, row.updatedAtMillis()));
+    }
+
+    /** Records a rewrite, and publishes its volume to it alone. */
+    static void put(Tables tables, VolumeRow volume, RewriteRow row) {
         Map<String, String> labels = new HashMap<>(volume.labels());
         labels.put(RewriteRow.LABEL, row.source().description());
         Publications exclusive =
-                new Publications(e.publicationChanges(), List.of())
+                new Publications(volume.publications().changes(), List.of())
                         .with(RewriteRow.NODE, false, false);
         tables.volumes().put(volume.id(), volume.published(exclusive).withLabels(labels));
         tables.rewrites().put(volume.id(), row);
         countChange(tables, volume);
-        return new Applied(new Answer.Rewrites(List.of(row), false, row.updatedAtMillis()));
     }
 
     static ApplyResult updated(Tables tables, Event.RewriteUpdated e) {

@@ -4,6 +4,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.catalog.rules.SelectorRule;
 import io.ashlar.metadata.catalog.rules.StorageQuotaRule;
 import io.ashlar.metadata.catalog.rules.VolumeSchedules;
@@ -26,7 +27,7 @@ final class ScheduleChanges {
         boolean gone =
                 e.schedule().volumes().stream()
                         .map(tables.volumes()::get)
-                        .anyMatch(row -> row.filter(v -> !v.deleted()).isEmpty());
+                        .anyMatch(row -> row.filter(v -> v.live()).isEmpty());
         List<ScheduleRow> conflicting =
                 VolumeSchedules.snapshots(tables, e.schedule().volumes()).stream()
                         .filter(e.schedule()::excludes)
@@ -57,7 +58,8 @@ final class ScheduleChanges {
             List<SnapshotRow> own = new ArrayList<>();
             tables.snapshots()
                     .scan((_, row) -> {
-                        if (row.schedule() == e.schedule()) {
+                        if (row.schedule() == e.schedule()
+                                && !DeletionRule.hidesSnapshots(tables, row.volume())) {
                             own.add(row);
                         }
                     });

@@ -85,7 +85,7 @@ final class SelectorChanges {
         SelectorQueue.remove(tables, volume);
     }
 
-    private static void putSchedule(
+    static void putSchedule(
             Tables tables, long id, VolumeId volume, ScheduleSettings settings, long atMillis) {
         Recurrence recurrence = settings.recurrence();
         if (settings.backup().isPresent()) {
@@ -157,7 +157,7 @@ final class SelectorChanges {
         SelectorQueue.remove(tables, volume);
     }
 
-    private static void put(Tables tables, VolumeId volume, List<Assignment> assignments) {
+    static void put(Tables tables, VolumeId volume, List<Assignment> assignments) {
         if (assignments.equals(SelectorRule.assignments(tables, volume))) {
             return;
         }

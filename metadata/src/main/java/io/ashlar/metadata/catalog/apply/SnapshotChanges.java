@@ -57,7 +57,7 @@ final class SnapshotChanges {
     private static boolean fits(TablesView tables, SnapshotRow row) {
         return tables.volumes()
                 .get(row.volume())
-                .filter(v -> !v.deleted() && v.origin().equals(row.origin()))
+                .filter(v -> v.live() && v.origin().equals(row.origin()))
                 .filter(v ->
                         Views.namedSnapshots(tables, v.id()).stream()
                                 .noneMatch(other -> other.name().equals(row.name())))

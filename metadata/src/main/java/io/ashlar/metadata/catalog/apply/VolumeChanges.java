@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Applies the events that create, grow, reconfigure or delete a volume, or that change which client
+ * Applies the events that create, grow or reconfigure a volume, or that change which client
  * machines may use it.
  */
 final class VolumeChanges {
@@ -75,7 +75,7 @@ final class VolumeChanges {
         Optional<VolumeRow> row =
                 tables.volumes()
                         .get(e.volume())
-                        .filter(v -> !v.deleted() && v.sizeBytes() == e.expectedBytes());
+                        .filter(v -> v.live() && v.sizeBytes() == e.expectedBytes());
         if (row.isEmpty()
                 || !tables.cluster().next().equals(e.expected())
                 || !Views.allDevicesExist(tables, e.locations())) {
@@ -105,7 +105,7 @@ final class VolumeChanges {
         Optional<VolumeRow> row =
                 tables.volumes()
                         .get(e.volume())
-                        .filter(v -> !v.deleted())
+                        .filter(v -> v.live())
                         .filter(v -> v.publications().changes() == e.next().changes() - 1);
         if (row.isEmpty()) {
             return new Stale("volume " + e.volume() + " is gone, or was published meanwhile");
@@ -115,36 +115,17 @@ final class VolumeChanges {
     }
 
     static ApplyResult configured(Tables tables, Event.VolumeConfigured e) {
+        boolean onlyKey = e.next().withKey(e.expected().key()).equals(e.expected());
         Optional<VolumeRow> row =
                 tables.volumes()
                         .get(e.volume())
-                        .filter(v -> Views.hasName(tables, v) && v.policy().equals(e.expected()));
+                        .filter(v -> v.recoverable() ? onlyKey : Views.hasName(tables, v))
+                        .filter(v -> v.policy().equals(e.expected()));
         if (row.isEmpty()) {
             return new Stale("volume " + e.volume() + " is gone, or was changed meanwhile");
         }
         tables.volumes().put(e.volume(), row.get().withPolicy(e.next()));
         return new Applied(new Answer.Volume(Views.volume(tables, e.volume()).orElseThrow()));
-    }
-
-    static ApplyResult deleted(Tables tables, Event.VolumeDeleted e) {
-        Optional<VolumeRow> row =
-                tables.volumes()
-                        .get(e.volume())
-                        .filter(v -> e.snapshots() ? Views.hasName(tables, v) : !v.deleted())
-                        .filter(v -> e.name().isEmpty() || v.name().equals(e.name()))
-                        .filter(v -> v.lease().equals(e.expected()));
-        if (row.isEmpty()) {
-            return new Stale(
-                    "volume " + e.volume() + " is gone, or was granted or renamed meanwhile");
-        }
-        VolumeRow volume = row.get();
-        if (!e.snapshots()
-                && !e.keepSnapshots()
-                && !Views.keptSnapshots(tables, volume.id()).isEmpty()) {
-            return new Stale("volume " + e.volume() + " got a snapshot meanwhile");
-        }
-        CloneReferences.delete(tables, RewriteChanges.remove(tables, volume), e.keepSnapshots());
-        return new Applied(new Answer.Done());
     }
 
     /** Removes a volume's rows. Its servers then delete its mirrors. */

@@ -156,7 +156,7 @@ public final class ClusterHealth {
                 || (incomplete && (volume.policy().minCopies() > 1 || onFullDevice.contains(id)))) {
             count(volume, health.of(volume));
         } else if (onFullDevice.contains(id)
-                && !volume.deleted()
+                && volume.live()
                 && RewriteRow.describe(volume).isEmpty()) {
             unwritable++; // all its mirrors are usable, so its extents need not be read
         }
@@ -233,6 +233,6 @@ public final class ClusterHealth {
                 });
         return clones.stream()
                 .map(id -> tables.volumes().get(id).orElseThrow())
-                .filter(clone -> !clone.deleted());
+                .filter(clone -> clone.live());
     }
 }

@@ -125,7 +125,7 @@ final class Examination {
         if (members.recoverable() == Verdict.UNKNOWN) {
             add(VolumeFault.Kind.UNREPORTED, members.unreported());
         }
-        if (!volume.deleted()) {
+        if (volume.live()) {
             examineWrites(members, copies);
         }
         marginsKnown &= members.unreported().isEmpty();

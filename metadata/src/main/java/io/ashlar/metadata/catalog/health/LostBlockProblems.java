@@ -48,7 +48,7 @@ public final class LostBlockProblems {
                                 health,
                                 clones.stream()
                                         .map(id -> tables.volumes().get(id).orElseThrow())
-                                        .filter(clone -> !clone.deleted()),
+                                        .filter(clone -> clone.live()),
                                 VolumeFault.Kind.PARENT_DAMAGED),
                         describe(health, volumes.stream(), VolumeFault.Kind.SNAPSHOT_DAMAGED))
                 .flatMap(problems -> problems.limit(MAX_LISTED))

@@ -106,6 +106,9 @@ final class VolumeProblems {
     }
 
     private static String subject(VolumeRow volume, String name) {
+        if (volume.recoverable()) {
+            return "deleted volume '" + name + "', which is kept for the undelete period,";
+        }
         return volume.deleted()
                 ? "deleted volume '" + name + "', which is kept for its snapshots or their clones,"
                 : "volume '" + name + "'";

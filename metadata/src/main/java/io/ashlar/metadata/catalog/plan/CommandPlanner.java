@@ -102,7 +102,12 @@ public final class CommandPlanner {
             case Command.PublishToHost c -> PublicationPlans.publish(tables, leader, c);
             case Command.PublishOnly c -> PublicationPlans.publish(tables, leader, c);
             case Command.UnpublishVolume c -> PublicationPlans.unpublish(tables, c);
-            case Command.DeleteVolume c -> VolumePlans.delete(tables, leader, c);
+            case Command.DeleteVolume c -> DeletionPlans.delete(tables, leader, c);
+            case Command.DeletePermanently c ->
+                    new Proposed(DeletionPlans.permanent(tables, leader, c.deletion()));
+            case Command.UndeleteVolume c -> DeletionPlans.undelete(tables, leader, c);
+            case Command.PurgeVolume c -> DeletionPlans.purge(tables, c);
+            case Command.ProtectVolume c -> DeletionPlans.protect(tables, c);
             case Command.ConfigureDeletion c -> DeletionPlans.configure(tables, leader, c);
             case Command.RegisterServer c -> ServerPlans.register(tables, leader, c);
             case Command.AdvertiseNvme c -> ServerPlans.advertiseNvme(tables, c);

@@ -79,6 +79,16 @@ record CommandScope(Role role, List<String> names, String text) {
             case Command.SetLabels c ->
                     volumes(List.of(c.volume()), "the labels of %s were changed");
             case Command.DeleteVolume c -> volumes(List.of(c.name()), "%s was deleted");
+            case Command.DeletePermanently c -> of(tables, c.deletion());
+            case Command.UndeleteVolume c -> {
+                String before = Views.name(tables, c.volume());
+                yield volumes(
+                        List.of(c.name().isEmpty() ? before : c.name(), before),
+                        "a volume was undeleted");
+            }
+            case Command.PurgeVolume c -> volume(tables, c.volume(), "%s was purged");
+            case Command.ProtectVolume c ->
+                    volumes(List.of(c.name()), "the delete protection of %s was changed");
             case Command.PublishVolume c -> export(c.volume(), "was published to " + c.node());
             case Command.PublishToHost c ->
                     export(

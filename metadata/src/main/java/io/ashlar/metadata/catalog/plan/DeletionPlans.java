@@ -2,21 +2,36 @@ package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Decision.Answered;
 import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.rules.Conflicts;
 import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.LeaseRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.RenameRule;
+import io.ashlar.metadata.catalog.rules.ScheduleCounts;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.DeletedVolume;
 import io.ashlar.metadata.model.Feature;
+import io.ashlar.metadata.model.Utf8;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.table.TablesView;
+import java.util.Optional;
 
-/** Validates changes of the settings for deletion, and turns them into log events. */
+/**
+ * Validates the commands that delete, undelete, purge or protect a volume, or change the settings
+ * for deletion, and turns them into log events.
+ */
 final class DeletionPlans {
 
     private static final Period MAX_PERIOD = Period.parse("365d");
+    private static final int MAX_REASON = 500;
 
     private DeletionPlans() {}
 
@@ -37,5 +52,152 @@ final class DeletionPlans {
                             tables, leader.reports(), Feature.UNDELETE, "an undelete period");
                 });
         return new Proposed(new Event.DeletionConfigured(c.settings()));
+    }
+
+    static Decision delete(TablesView tables, LeaderView leader, Command.DeleteVolume c) {
+        Event.VolumeDeleted deletion = permanent(tables, leader, c);
+        VolumeRow row = LeasePlans.volume(tables, deletion.volume());
+        Optional<Period> period = DeletionRule.period(tables, row);
+        if (period.isEmpty() && !row.recoverable()) {
+            return new Proposed(deletion);
+        }
+        long now = leader.clockMillis();
+        return new Proposed(
+                new Event.VolumeSoftDeleted(
+                        deletion, now, now + 1000 * period.map(Period::seconds).orElse(0L)));
+    }
+
+    /** Checks a deletion, and returns the event that deletes the volume permanently. */
+    static Event.VolumeDeleted permanent(
+            TablesView tables, LeaderView leader, Command.DeleteVolume c) {
+        if (c.snapshots() && c.keepSnapshots()) {
+            throw new Refusal(
+                    ErrorCode.INVALID,
+                    "the snapshots of volume '%s' cannot be both deleted and kept"
+                            .formatted(c.name()));
+        }
+        VolumeRow row =
+                c.snapshots()
+                        ? Views.namedOrRetained(tables, c.name())
+                        : Views.named(tables, c.name());
+        VolumeId id = row.id();
+        if (!c.expected().orElse(id).equals(id)) {
+            throw new Refusal(
+                    ErrorCode.CONFLICT,
+                    "another volume has taken the name '%s' meanwhile".formatted(c.name()));
+        }
+        DeletionRule.protection(tables, id)
+                .ifPresent(why -> {
+                    throw new Refusal(why);
+                });
+        if (!c.force()) {
+            Conflicts.ofDeletion(tables, id, c.keepSnapshots(), leader.clockMillis())
+                    .ifPresent(why -> {
+                        throw new Refusal(why);
+                    });
+        }
+        if (!row.live()) {
+            return new Event.VolumeDeleted(id, row.lease(), true, false, c.name());
+        }
+        // Checked before the lease, which a node keeps for as long as it is connected.
+        if (!c.force()
+                && !row.publications().rows().isEmpty()
+                && tables.rewrites().get(id).isEmpty()) {
+            throw new Refusal(
+                    ErrorCode.IN_USE,
+                    "volume '%s' is published to node '%s'; run 'volume unpublish', or add --force"
+                            .formatted(c.name(), row.publications().rows().getFirst().node()));
+        }
+        if (!c.force() && LeaseRule.basis(tables, row.lease()).isEmpty()) {
+            throw new Refusal(
+                    ErrorCode.IN_USE,
+                    LeaseRule.describeHolder(tables, row)
+                            + "; detach its clients there, or add --force");
+        }
+        int snapshots = Views.keptSnapshots(tables, id).size();
+        if (snapshots > 0 && c.keepSnapshots()) {
+            return new Event.VolumeDeleted(id, row.lease(), false, true, c.name());
+        }
+        if (snapshots > 0 && !c.snapshots()) {
+            throw new Refusal(
+                    ErrorCode.CONFLICT,
+                    "volume '%s' has %s snapshot%s, which would be deleted with it: delete %s first, or add --snapshots or --keep-snapshots"
+                            .formatted(
+                                    c.name(),
+                                    snapshots,
+                                    snapshots == 1 ? "" : "s",
+                                    snapshots == 1 ? "it" : "them"));
+        }
+        return new Event.VolumeDeleted(id, row.lease(), snapshots > 0, false, c.name());
+    }
+
+    static Decision undelete(TablesView tables, LeaderView leader, Command.UndeleteVolume c) {
+        Optional<VolumeView> repeated =
+                Views.volume(tables, c.volume())
+                        .filter(view ->
+                                view.volume().live() && view.volume().name().equals(c.name()));
+        if (repeated.isPresent()) {
+            return new Answered(new Answer.Volume(repeated.get()));
+        }
+        DeletedVolume deleted = deleted(tables, c.volume());
+        String name = c.name().isEmpty() ? deleted.name() : c.name();
+        VolumePlans.checkName("volume", name);
+        if (RenameRule.isTaken(tables, name, c.volume())) {
+            throw new Refusal(
+                    ErrorCode.ALREADY_EXISTS,
+                    "the name '%s' is taken by another volume: choose a new name with 'ashlar volume undelete %s --as NEW', or rename or delete that volume first"
+                            .formatted(name, deleted.key()));
+        }
+        if (!name.equals(deleted.name())
+                && Views.hasName(tables, LeasePlans.volume(tables, c.volume()))) {
+            throw new Refusal(
+                    ErrorCode.CONFLICT,
+                    "the kept snapshots of volume '%s' still use its name: undelete it under that name, then rename it"
+                            .formatted(deleted.name()));
+        }
+        long newJobs =
+                deleted.saved().schedules().stream()
+                        .filter(row ->
+                                row.settings().backup().isPresent()
+                                        && tables.jobs().get(row.id()).isEmpty())
+                        .count();
+        if (newJobs > Math.max(0, ScheduleCounts.roomForJobs(tables))) {
+            throw new Refusal(
+                    ErrorCode.CONFLICT,
+                    "the backup schedules of volume '%s' would exceed the cluster's maximum of %s: remove one with 'ashlar backup unschedule' first"
+                            .formatted(deleted.name(), ScheduleCounts.MAX_JOBS));
+        }
+        return new Proposed(
+                new Event.VolumeUndeleted(
+                        c.volume(), deleted.deletedMillis(), name, leader.clockMillis()));
+    }
+
+    static Decision purge(TablesView tables, Command.PurgeVolume c) {
+        DeletedVolume deleted = deleted(tables, c.volume());
+        if (c.deletedMillis() != 0 && c.deletedMillis() != deleted.deletedMillis()) {
+            throw new Refusal(
+                    ErrorCode.CONFLICT,
+                    "volume '%s' was undeleted and deleted again meanwhile: see 'ashlar volume list --deleted'"
+                            .formatted(deleted.name()));
+        }
+        return new Proposed(
+                new Event.VolumePurged(
+                        c.volume(), deleted.deletedMillis(), Utf8.oneLine(c.reason(), MAX_REASON)));
+    }
+
+    private static DeletedVolume deleted(TablesView tables, VolumeId id) {
+        return DeletionRule.find(tables, id)
+                .orElseThrow(() ->
+                        new Refusal(
+                                ErrorCode.NOT_FOUND,
+                                "no deleted volume with id %s is kept: see 'ashlar volume list --deleted'"
+                                        .formatted(id)));
+    }
+
+    static Decision protect(TablesView tables, Command.ProtectVolume c) {
+        VolumeId id = Views.named(tables, c.name()).id();
+        return DeletionRule.isProtected(tables, id) == c.enabled()
+                ? new Answered(new Answer.Done())
+                : new Proposed(new Event.VolumeProtected(id, c.enabled()));
     }
 }

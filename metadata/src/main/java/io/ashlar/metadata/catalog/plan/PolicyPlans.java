@@ -36,7 +36,7 @@ final class PolicyPlans {
         VolumeRow row =
                 tables.volumes()
                         .get(c.volume())
-                        .filter(volume -> Views.hasName(tables, volume))
+                        .filter(volume -> volume.recoverable() || Views.hasName(tables, volume))
                         .filter(_ -> c.next().withKey(c.expected().key()).equals(c.expected()))
                         .orElseGet(() -> VolumePlans.existing(tables, c.volume()));
         if (row.policy().equals(c.next())) {

@@ -97,7 +97,10 @@ final class RemovalPlans {
                                         volume.deleted()
                                                 ? VolumeNames.of(tables, volume)
                                                         + " (deleted, but kept until its snapshots are deleted and their clones are flattened or deleted)"
-                                                : volume.name();
+                                                : VolumeNames.of(tables, volume)
+                                                        + (volume.recoverable()
+                                                                ? " (deleted, but kept until it expires or 'ashlar volume purge' removes it)"
+                                                                : "");
                                 volumes.add(name);
                                 ExtentRow extent = tables.extents().get(at.extent()).orElseThrow();
                                 if (extent.inSync().equals(List.of(key.mirror()))) {

@@ -13,6 +13,7 @@ import io.ashlar.metadata.catalog.rules.RewriteRule;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.DeletedVolume;
 import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
@@ -22,6 +23,7 @@ import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -207,7 +209,7 @@ final class RewritePlans {
                 .ifPresent(reason -> {
                     throw new Refusal(ErrorCode.IN_USE, reason);
                 });
-        if (c.node().equals(RewriteRow.NODE) || c.node().equals(ReplicationRow.NODE)) {
+        if (Set.of(RewriteRow.NODE, ReplicationRow.NODE, DeletedVolume.NODE).contains(c.node())) {
             throw new Refusal(
                     ErrorCode.INVALID, "the node name '%s' is reserved".formatted(c.node()));
         }

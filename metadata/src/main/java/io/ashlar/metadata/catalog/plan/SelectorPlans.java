@@ -123,7 +123,7 @@ final class SelectorPlans {
             if (budget <= 0) {
                 return volume.id().value();
             }
-            if (!volume.deleted()
+            if (volume.live()
                     && !DrillVolume.isName(volume.name())
                     && SelectorQueue.version(tables, volume.id()) == 0) {
                 Event.SelectorsApplied.Change change = matcher.plan(volume);

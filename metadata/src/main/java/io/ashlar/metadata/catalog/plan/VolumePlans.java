@@ -11,10 +11,8 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.CompressionRule;
-import io.ashlar.metadata.catalog.rules.Conflicts;
 import io.ashlar.metadata.catalog.rules.KeyHolders;
 import io.ashlar.metadata.catalog.rules.LeaderView;
-import io.ashlar.metadata.catalog.rules.LeaseRule;
 import io.ashlar.metadata.catalog.rules.Placement;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
@@ -33,7 +31,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.LongStream;
 
-/** Validates the commands that create or delete a volume, and turns them into log events. */
+/** Validates the commands that create a volume, and turns them into log events. */
 final class VolumePlans {
 
     static final long MIN_EXTENT = 1L << 20;
@@ -61,7 +59,7 @@ final class VolumePlans {
                 .map(id ->
                         new Answered(
                                 Views.volume(tables, id)
-                                        .filter(view -> !view.volume().deleted())
+                                        .filter(view -> view.volume().live())
                                         .<Answer>map(Answer.Volume::new)
                                         .orElseGet(() -> deletedSince(name))));
     }
@@ -97,7 +95,7 @@ final class VolumePlans {
         if (tables.names().get(name).isPresent()) {
             throw new Refusal(
                     ErrorCode.ALREADY_EXISTS,
-                    Views.namedOrRetained(tables, name).deleted()
+                    !Views.namedOrRetained(tables, name).live()
                             ? "deleted volume '%s' still has snapshots; choose another name or delete them first"
                                     .formatted(name)
                             : "volume '"
@@ -121,7 +119,7 @@ final class VolumePlans {
     /** Returns the row of a volume, and refuses a deleted one and that of a drill. */
     static VolumeRow existing(TablesView tables, VolumeId id) {
         VolumeRow row = LeasePlans.volume(tables, id);
-        if (row.deleted()) {
+        if (!row.live()) {
             throw new Refusal(ErrorCode.NOT_FOUND, "volume '" + row.name() + "' was deleted");
         }
         if (DrillVolume.isName(row.name())) {
@@ -209,64 +207,5 @@ final class VolumePlans {
         return LongStream.range(next.nextExtent(), next.nextExtent() + count)
                 .mapToObj(ExtentId::new)
                 .toList();
-    }
-
-    static Decision delete(TablesView tables, LeaderView leader, Command.DeleteVolume c) {
-        if (c.snapshots() && c.keepSnapshots()) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
-                    "the snapshots of volume '%s' cannot be both deleted and kept"
-                            .formatted(c.name()));
-        }
-        VolumeRow row =
-                c.snapshots()
-                        ? Views.namedOrRetained(tables, c.name())
-                        : Views.named(tables, c.name());
-        VolumeId id = row.id();
-        if (!c.expected().orElse(id).equals(id)) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
-                    "another volume has taken the name '%s' meanwhile".formatted(c.name()));
-        }
-        if (!c.force()) {
-            Conflicts.ofDeletion(tables, id, c.keepSnapshots(), leader.clockMillis())
-                    .ifPresent(why -> {
-                        throw new Refusal(why);
-                    });
-        }
-        if (row.deleted()) {
-            return new Proposed(new Event.VolumeDeleted(id, row.lease(), true, false, c.name()));
-        }
-        // Checked before the lease, which a node keeps for as long as it is connected.
-        if (!c.force()
-                && !row.publications().rows().isEmpty()
-                && tables.rewrites().get(id).isEmpty()) {
-            throw new Refusal(
-                    ErrorCode.IN_USE,
-                    "volume '%s' is published to node '%s'; run 'volume unpublish', or add --force"
-                            .formatted(c.name(), row.publications().rows().getFirst().node()));
-        }
-        if (!c.force() && LeaseRule.basis(tables, row.lease()).isEmpty()) {
-            throw new Refusal(
-                    ErrorCode.IN_USE,
-                    LeaseRule.describeHolder(tables, row)
-                            + "; detach its clients there, or add --force");
-        }
-        int snapshots = Views.keptSnapshots(tables, id).size();
-        if (snapshots > 0 && c.keepSnapshots()) {
-            return new Proposed(new Event.VolumeDeleted(id, row.lease(), false, true, c.name()));
-        }
-        if (snapshots > 0 && !c.snapshots()) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
-                    "volume '%s' has %s snapshot%s, which would be deleted with it: delete %s first, or add --snapshots or --keep-snapshots"
-                            .formatted(
-                                    c.name(),
-                                    snapshots,
-                                    snapshots == 1 ? "" : "s",
-                                    snapshots == 1 ? "it" : "them"));
-        }
-        return new Proposed(
-                new Event.VolumeDeleted(id, row.lease(), snapshots > 0, false, c.name()));
     }
 }

@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog.query;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.catalog.rules.Dependents;
 import io.ashlar.metadata.catalog.rules.ExtentSizes;
 import io.ashlar.metadata.catalog.rules.JobRule;
@@ -133,7 +134,10 @@ public final class LargestUsers {
         List<User> users = new ArrayList<>();
         VolumeRow row = volume.row();
         for (SnapshotRow snapshot : volume.snapshots()) {
-            if (snapshot.taken() && !snapshot.deleted() && !JobRule.owns(tables, snapshot)) {
+            if (snapshot.taken()
+                    && !snapshot.deleted()
+                    && !JobRule.owns(tables, snapshot)
+                    && !DeletionRule.hidesSnapshots(tables, row)) {
                 users.add(
                         new User(
                                 row.name() + "@" + snapshot.name(),
@@ -148,7 +152,7 @@ public final class LargestUsers {
         }
         ProjectedDeletion deletion = new ProjectedDeletion(accounts);
         List<String> commands = new ArrayList<>();
-        if (Views.hasName(tables, row)) {
+        if (row.recoverable() || Views.hasName(tables, row)) {
             commands.add(delete(row, deletion));
         } else {
             Dependents dependents = Dependents.of(tables, row);
@@ -161,17 +165,25 @@ public final class LargestUsers {
         users.add(
                 new User(
                         VolumeNames.of(tables, row),
-                        row.deleted() ? Kind.DELETED_PARENT : Kind.VOLUME,
+                        row.live() ? Kind.VOLUME : Kind.DELETED_PARENT,
                         volume.used(),
                         deletion.frees().orElse(0L),
-                        List.copyOf(commands)));
+                        commands.stream().distinct().toList()));
         return users;
     }
 
     private String delete(VolumeRow row, ProjectedDeletion deletion) {
         deletion.volume(row.id());
+        if (!Views.hasName(tables, row)) {
+            return DeletionRule.purgeCommand(tables, row);
+        }
+        boolean wouldBeKept =
+                row.recoverable()
+                        || (row.live()
+                                && DeletionRule.settings(tables).undeletePeriod().isPresent());
         return "ashlar volume delete "
                 + row.name()
-                + (Views.namedSnapshots(tables, row.id()).isEmpty() ? "" : " --snapshots");
+                + (Views.namedSnapshots(tables, row.id()).isEmpty() ? "" : " --snapshots")
+                + (wouldBeKept ? " --purge" : "");
     }
 }

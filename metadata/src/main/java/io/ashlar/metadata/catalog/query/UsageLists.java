@@ -5,6 +5,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumePages;
+import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.ProjectedDeletion;
 import io.ashlar.metadata.catalog.rules.Refusal;
@@ -102,7 +103,8 @@ public final class UsageLists {
                                         volume.row().origin().isPresent()
                                                 ? parent(tables, volume)
                                                 : "",
-                                        volume.known() ? volume.data(true, _ -> false) : -1))
+                                        volume.known() ? volume.data(true, _ -> false) : -1,
+                                        DeletionRule.isProtected(tables, volume.row().id())))
                         .toList());
     }
 
@@ -201,7 +203,7 @@ public final class UsageLists {
         return new VolumeUsage(
                 row.id(),
                 VolumeNames.of(tables, row),
-                row.deleted(),
+                !row.live(),
                 row.sizeBytes(),
                 row.policy().mirrors(),
                 parent(tables, volume),

@@ -54,7 +54,7 @@ public final class VolumeLists {
         for (int i = 0; i < names.size(); i++) {
             VolumeRow volume = tables.volumes().get(names.get(i).getValue()).orElseThrow();
             Optional<VolumeHealth> found = health.map(h -> h.of(volume).counts());
-            if (wanted.has(volume, found) && (q.retained() || !volume.deleted())) {
+            if (wanted.has(volume, found) && (q.retained() || volume.live())) {
                 volumes.add(volume);
                 labelBytes += Labels.bytes(volume.labels());
                 found.ifPresent(healths::add);

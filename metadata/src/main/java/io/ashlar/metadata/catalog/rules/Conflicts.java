@@ -9,15 +9,16 @@ import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.replication.ReplicationRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Checks every event against the rewrites, replication groups and holds, so that no command needs a
- * check of its own. The leader checks an event when it plans it. Every peer checks it again when it
- * applies it, because a rewrite or a hold may have begun in between.
+ * Checks every event against the rewrites, replication groups, holds and delete protection, so that
+ * no command needs a check of its own. The leader checks an event when it plans it. Every peer
+ * checks it again when it applies it, because a rewrite or a hold may have begun in between.
  */
 public final class Conflicts {
 
@@ -26,7 +27,8 @@ public final class Conflicts {
     /** Returns the refusal of an event that is being planned, if it conflicts. */
     public static Optional<Answer.Rejected> whenPlanned(
             TablesView tables, Event event, long nowMillis) {
-        return inUse(tables, event)
+        return withDeletion(tables, event)
+                .or(() -> inUse(tables, event))
                 .or(() ->
                         holds(tables, event, HoldRule.at(tables, nowMillis))
                                 .findFirst()
@@ -39,7 +41,8 @@ public final class Conflicts {
      * process's hold does not prevent a requested deletion here.
      */
     public static Optional<Answer.Rejected> whenApplied(TablesView tables, Event event) {
-        return inUse(tables, event)
+        return withDeletion(tables, event)
+                .or(() -> inUse(tables, event))
                 .or(() ->
                         holds(tables, event, HoldRule.withoutClock(tables))
                                 .filter(hold ->
@@ -48,6 +51,36 @@ public final class Conflicts {
                                                 || hold.kind() == Hold.Kind.PROCESS)
                                 .findFirst()
                                 .map(HoldRule::refusal));
+    }
+
+    /**
+     * Refuses an event that deletes a protected volume, or uses a snapshot that was deleted with
+     * its volume.
+     */
+    private static Optional<Answer.Rejected> withDeletion(TablesView tables, Event event) {
+        return switch (event) {
+            case Event.VolumeDeleted e -> DeletionRule.protection(tables, e.volume());
+            case Event.VolumeSoftDeleted e -> withDeletion(tables, e.deletion());
+            case Event.ReplicationDeleted e when e.volumes() ->
+                    tables.table(Schema.REPLICATIONS).get(e.name()).stream()
+                            .flatMap(group -> group.volumes().stream())
+                            .flatMap(id -> DeletionRule.protection(tables, id).stream())
+                            .findFirst();
+            case Event.SnapshotDeleted e -> hiddenSnapshots(tables, e.volume());
+            case Event.SnapshotExpired e -> hiddenSnapshots(tables, e.volume());
+            case Event.SnapshotPublished e -> hiddenSnapshots(tables, e.volume());
+            case Event.SnapshotHeld e -> hiddenSnapshots(tables, e.row().snapshot().volume());
+            default -> Optional.empty();
+        };
+    }
+
+    private static Optional<Answer.Rejected> hiddenSnapshots(TablesView tables, VolumeId volume) {
+        return tables.volumes()
+                .get(volume)
+                .filter(row -> DeletionRule.hidesSnapshots(tables, row))
+                .map(row ->
+                        new Answer.Rejected(
+                                ErrorCode.NOT_FOUND, DeletionRule.wasDeleted(tables, row)));
     }
 
     private static Optional<Answer.Rejected> inUse(TablesView tables, Event event) {
@@ -63,6 +96,7 @@ public final class Conflicts {
     private static Stream<String> replicated(TablesView tables, Event event) {
         return switch (event) {
             case Event.VolumeDeleted e -> inGroup(tables, e.volume());
+            case Event.VolumeSoftDeleted e -> inGroup(tables, e.deletion().volume());
             case Event.VolumeLabelled e
                     when !Objects.equals(
                             e.expected().get(ReplicationRow.LABEL),

@@ -1,10 +1,25 @@
 package io.ashlar.metadata.catalog.rules;
 
+import io.ashlar.common.config.Period;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Rejections;
+import io.ashlar.metadata.model.DeletedVolume;
 import io.ashlar.metadata.model.DeletionSettings;
+import io.ashlar.metadata.model.RewriteProgress;
+import io.ashlar.metadata.model.VolumeReference;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
-/** Looks up the cluster's settings for deletion. */
+/**
+ * Decides which volumes may be deleted, and for how long a deleted one is kept. {@link Conflicts}
+ * applies the protection to every event that deletes a volume.
+ */
 public final class DeletionRule {
 
     private DeletionRule() {}
@@ -13,5 +28,88 @@ public final class DeletionRule {
         return tables.table(Schema.DELETION_SETTINGS)
                 .get(DeletionSettings.KEY)
                 .orElse(DeletionSettings.DEFAULT);
+    }
+
+    public static boolean isProtected(TablesView tables, VolumeId volume) {
+        return tables.table(Schema.PROTECTED_VOLUMES).get(volume).isPresent();
+    }
+
+    /** Returns the refusal to delete a volume, if it is protected. No option overrides it. */
+    public static Optional<Answer.Rejected> protection(TablesView tables, VolumeId volume) {
+        return isProtected(tables, volume)
+                ? Optional.of(Rejections.ofProtectedVolume(Views.name(tables, volume)))
+                : Optional.empty();
+    }
+
+    /**
+     * Returns for how long a volume is kept if it is deleted now. One that was created for a
+     * restore which has not finished has no data of its own, and is not kept.
+     */
+    public static Optional<Period> period(TablesView tables, VolumeRow volume) {
+        return settings(tables)
+                .undeletePeriod()
+                .filter(_ ->
+                        !volume.deleted()
+                                && tables.rewrites()
+                                        .get(volume.id())
+                                        .filter(row ->
+                                                row.progress().undo()
+                                                                == RewriteProgress.Undo.DELETION
+                                                        && !row.imported())
+                                        .isEmpty());
+    }
+
+    /** Returns the record of a volume's deletion, if it can be undeleted. */
+    public static Optional<DeletedVolume> find(TablesView tables, VolumeId volume) {
+        return tables.volumes().get(volume).flatMap(row -> find(tables, row));
+    }
+
+    private static Optional<DeletedVolume> find(TablesView tables, VolumeRow volume) {
+        return volume.recoverable()
+                ? tables.table(Schema.DELETED_VOLUMES)
+                        .get(new VolumeReference(volume.name(), volume.id()).toString())
+                : Optional.empty();
+    }
+
+    /** Whether a volume's snapshots were deleted with it, and are kept only for an undelete. */
+    public static boolean hidesSnapshots(TablesView tables, VolumeRow volume) {
+        return find(tables, volume).filter(row -> !row.keepSnapshots()).isPresent();
+    }
+
+    public static boolean hidesSnapshots(TablesView tables, VolumeId volume) {
+        return tables.volumes().get(volume).filter(row -> hidesSnapshots(tables, row)).isPresent();
+    }
+
+    /**
+     * Returns the first deleted volumes whose {@code NAME~ID} has this prefix, and sorts after
+     * {@code after}.
+     */
+    public static List<DeletedVolume> page(
+            TablesView tables, String prefix, String after, int maximum) {
+        String first = after.isEmpty() || after.compareTo(prefix) < 0 ? prefix : after + " ";
+        String last = prefix + Character.MAX_VALUE;
+        return first.compareTo(last) > 0
+                ? List.of()
+                : tables.table(Schema.DELETED_VOLUMES).page(first, last, maximum).stream()
+                        .map(Map.Entry::getValue)
+                        .toList();
+    }
+
+    /** Reads all volumes that can be undeleted, in the order of their deletion. */
+    public static List<DeletedVolume> oldestFirst(TablesView tables) {
+        return tables.table(Schema.DELETED_VOLUMES).rows().stream()
+                .sorted(Comparator.comparingLong(DeletedVolume::deletedMillis))
+                .toList();
+    }
+
+    /** Returns the command that purges a recoverable volume. */
+    public static String purgeCommand(TablesView tables, VolumeRow volume) {
+        return "ashlar volume purge " + VolumeNames.of(tables, volume);
+    }
+
+    /** Returns the message for a request that needs a recoverable volume. */
+    static String wasDeleted(TablesView tables, VolumeRow volume) {
+        return "volume '%s' was deleted: 'ashlar volume undelete %s' brings it back"
+                .formatted(volume.name(), VolumeNames.of(tables, volume));
     }
 }

@@ -60,6 +60,10 @@ public record Dependents(List<VolumeRow> clones, List<SnapshotRow> snapshots) {
 
     /** Returns the command that deletes a snapshot. */
     public static String deletion(TablesView tables, SnapshotRow row) {
+        if (DeletionRule.hidesSnapshots(tables, row.volume())) {
+            return DeletionRule.purgeCommand(
+                    tables, tables.volumes().get(row.volume()).orElseThrow());
+        }
         return "ashlar snapshot delete %s@%s"
                 .formatted(Views.name(tables, row.volume()), row.name());
     }
@@ -69,16 +73,24 @@ public record Dependents(List<VolumeRow> clones, List<SnapshotRow> snapshots) {
      * deleted volume cannot be changed.
      */
     public static String classRemedy(TablesView tables, VolumeRow volume) {
+        if (volume.recoverable()) {
+            return "the volume is deleted, and kept for the undelete period; add a device of that class, or remove the volume with '%s'"
+                    .formatted(DeletionRule.purgeCommand(tables, volume));
+        }
         if (!volume.deleted()) {
             return "add a device of that class, or remove the requirement with 'ashlar volume set %s --device-class any'"
                     .formatted(volume.name());
         }
         Dependents dependents = of(tables, volume);
         List<String> commands = new ArrayList<>();
-        dependents.clones.forEach(clone -> commands.add("ashlar volume flatten " + clone.name()));
+        dependents.clones.forEach(clone ->
+                commands.add(
+                        clone.recoverable()
+                                ? DeletionRule.purgeCommand(tables, clone)
+                                : "ashlar volume flatten " + clone.name()));
         dependents.snapshots.forEach(row -> commands.add(deletion(tables, row)));
         return "the volume is deleted, and kept for its clones or snapshots; add a device of that class, or release the volume with "
-                + quoted(commands);
+                + quoted(commands.stream().distinct().toList());
     }
 
     /** Lists the first commands in quotes, and counts the others. */

@@ -23,7 +23,7 @@ public final class JobRule {
     }
 
     public static boolean isAlive(TablesView tables, VolumeId volume) {
-        return tables.volumes().get(volume).filter(row -> !row.deleted()).isPresent();
+        return tables.volumes().get(volume).filter(row -> row.live()).isPresent();
     }
 
     /** Whether no backup of a later snapshot is recorded. */

@@ -63,6 +63,12 @@ public final class QuotaRule {
                 switch (change) {
                     case Event.VolumeCreated e -> new Quota(e.volume().sizeBytes(), 1);
                     case Event.VolumeGrown e -> new Quota(e.sizeBytes() - e.expectedBytes(), 0);
+                    case Event.VolumeUndeleted e ->
+                            tables.volumes()
+                                    .get(e.volume())
+                                    .filter(row -> !Views.hasName(tables, row))
+                                    .map(row -> new Quota(row.sizeBytes(), 1))
+                                    .orElse(Quota.NONE);
                     default -> Quota.NONE;
                 };
         if (more.equals(Quota.NONE)) {

@@ -27,7 +27,7 @@ public final class RequestResults {
             case Answer.Done() -> RequestResult.DONE;
             case Answer.Volume(VolumeView view) ->
                     new RequestResult(
-                            view.volume().deleted()
+                            !view.volume().live()
                                     ? RequestResult.Kind.RETAINED_VOLUME
                                     : RequestResult.Kind.VOLUME,
                             List.of(view.volume().id().value()));
@@ -51,7 +51,7 @@ public final class RequestResults {
         List<Long> ids = result.ids();
         return switch (result.kind()) {
             case DONE -> Optional.of(new Answer.Done());
-            case VOLUME -> volume(tables, ids.getFirst(), row -> !row.deleted());
+            case VOLUME -> volume(tables, ids.getFirst(), VolumeRow::live);
             case RETAINED_VOLUME ->
                     volume(tables, ids.getFirst(), row -> Views.hasName(tables, row));
             case SNAPSHOTS -> snapshots(tables, ids);
@@ -75,7 +75,8 @@ public final class RequestResults {
         for (int i = 0; i < ids.size(); i += 2) {
             tables.snapshots()
                     .get(new SnapshotKey(new VolumeId(ids.get(i)), new SnapshotId(ids.get(i + 1))))
-                    .filter(row -> !row.deleted())
+                    .filter(row ->
+                            !row.deleted() && !DeletionRule.hidesSnapshots(tables, row.volume()))
                     .ifPresent(rows::add);
         }
         return 2 * rows.size() == ids.size()

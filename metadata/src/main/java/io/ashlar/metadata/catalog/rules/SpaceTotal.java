@@ -12,6 +12,7 @@ public final class SpaceTotal {
     private long snapshots;
     private long provisioned;
     private long used;
+    private long recoverable;
     private long reserved;
     private long snapshotData;
     private long unreportedData;
@@ -20,7 +21,8 @@ public final class SpaceTotal {
     /** Adds a volume. */
     public void add(VolumeSpace volume) {
         long data = volume.snapshots().isEmpty() ? 0 : volume.data(false, _ -> true);
-        volumes += volume.row().deleted() ? 0 : 1;
+        volumes += volume.row().live() ? 1 : 0;
+        recoverable += volume.row().recoverable() ? volume.used() : 0;
         volumesUnknown += volume.known() ? 0 : 1;
         snapshots += volume.snapshots().size();
         provisioned += volume.provisioned();
@@ -42,7 +44,8 @@ public final class SpaceTotal {
                 provisioned,
                 storedLimit,
                 volumesUnknown == 0
-                        ? Optional.of(new PrefixUsage.Bytes(used, reserved, snapshotData))
+                        ? Optional.of(
+                                new PrefixUsage.Bytes(used, reserved, snapshotData, recoverable))
                         : Optional.empty());
     }
 

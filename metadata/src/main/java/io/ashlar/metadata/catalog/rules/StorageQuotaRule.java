@@ -6,6 +6,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.DeletedVolume;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
@@ -304,7 +305,8 @@ public final class StorageQuotaRule {
     }
 
     /**
-     * Visits the volumes under the prefix, and the deleted ones that they keep, which have no name.
+     * Visits the volumes under the prefix, including the deleted ones without a name that are kept
+     * for them or for the undelete period.
      */
     private void forEachVolume(Consumer<VolumeSpace> visitor) {
         Set<VolumeId> parents = new HashSet<>();
@@ -320,6 +322,11 @@ public final class StorageQuotaRule {
                         token.prefix(),
                         token.prefix() + Character.MAX_VALUE,
                         (_, id) -> visitor.andThen(addParent).accept(accounts.volume(id)));
+        for (DeletedVolume row : DeletionRule.page(tables, token.prefix(), "", Integer.MAX_VALUE)) {
+            if (parents.add(row.volume())) {
+                open.add(row.volume());
+            }
+        }
         while (!open.isEmpty()) {
             VolumeSpace volume = accounts.volume(open.remove());
             addParent.accept(volume);
@@ -439,7 +446,12 @@ public final class StorageQuotaRule {
         return Optional.of(
                 new Answer.Rejected(
                         ErrorCode.OVER_QUOTA,
-                        "token '%s' has a quota of %s: delete snapshots or volumes first"
-                                .formatted(token.name(), detail)));
+                        "token '%s' has a quota of %s: %sdelete snapshots or volumes first"
+                                .formatted(
+                                        token.name(),
+                                        detail,
+                                        DeletionRule.page(tables, token.prefix(), "", 1).isEmpty()
+                                                ? ""
+                                                : "purge deleted volumes, or ")));
     }
 }

@@ -80,6 +80,9 @@ public final class Views {
     /** Finds the volume that has this name, and refuses a deleted one. */
     public static VolumeRow named(TablesView tables, String name) {
         VolumeRow row = namedOrRetained(tables, name);
+        if (row.recoverable()) {
+            throw new Refusal(ErrorCode.NOT_FOUND, DeletionRule.wasDeleted(tables, row));
+        }
         if (row.deleted()) {
             throw new Refusal(
                     ErrorCode.NOT_FOUND,
@@ -101,7 +104,9 @@ public final class Views {
 
     /** Whether a volume has its name. A deleted volume keeps it while it has named snapshots. */
     public static boolean hasName(TablesView tables, VolumeRow volume) {
-        return !volume.deleted() || !namedSnapshots(tables, volume.id()).isEmpty();
+        return volume.live()
+                || (!DeletionRule.hidesSnapshots(tables, volume)
+                        && !namedSnapshots(tables, volume.id()).isEmpty());
     }
 
     /** Returns a volume's name, or an empty string if it does not exist. */

@@ -51,6 +51,7 @@ final class ListQueries implements AutoCloseable {
                 || query instanceof Query.ShowConditions
                 || query instanceof Query.CountOutages
                 || query instanceof Query.ListSnapshots
+                || query instanceof Query.ListDeletedVolumes
                 || query instanceof Query.ListSchedules
                 || query instanceof Query.ListJobs
                 || query instanceof Query.ListSelectors

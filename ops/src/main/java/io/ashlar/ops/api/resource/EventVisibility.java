@@ -24,6 +24,8 @@ final class EventVisibility {
         return switch (row.kind()) {
             case VOLUME_CREATED, VOLUME_GROWN, VOLUME_DELETED, VOLUME_TAKEN_OVER, WRITES_LOST ->
                     Optional.of(row);
+            case VOLUME_UNDELETED, VOLUME_PURGED, VOLUME_PROTECTED, VOLUME_UNPROTECTED ->
+                    Optional.of(row);
             case MIRROR_LEFT, MIRROR_RETURNED, MIRROR_MOVED, MOVE_CANCELLED -> Optional.of(row);
             case SNAPSHOT_DELETED, SNAPSHOT_GAVE_WAY, API_REQUEST -> Optional.of(row);
             case DRILL_SUCCEEDED, DRILL_FAILED -> withoutText(row);

@@ -22,6 +22,7 @@ public final class Routes {
         Map<String, List<Route>> routes = new LinkedHashMap<>();
         routes.put("cluster", ClusterRoutes.routes());
         routes.put("volumes", new VolumeRoutes(settings, jobs).routes());
+        routes.put("deletion", DeletionRoutes.routes());
         routes.put("snapshots", new SnapshotRoutes(jobs).routes());
         routes.put("space", SpaceRoutes.routes());
         routes.put("publications", PublicationRoutes.routes());

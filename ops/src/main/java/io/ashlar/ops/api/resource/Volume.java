@@ -58,7 +58,10 @@ record Volume(
                 Optional<Long> usedBytes,
         @JsonPropertyDescription(
                         "The snapshot on which it depends, as `VOLUME@NAME`, if the token may see it. Absent in the answer to a change.")
-                Optional<String> parent)
+                Optional<String> parent,
+        @JsonPropertyDescription(
+                        "Whether its deletion is refused. Absent in the answer to a change.")
+                Optional<Boolean> deleteProtection)
         implements Located, Tagged {
 
     static Volume of(VolumeView view) {
@@ -105,7 +108,8 @@ record Volume(
                 RewriteRow.describe(row),
                 "\"" + VolumeVersion.of(row).tag() + "\"",
                 content.map(VolumeContent::dataBytes).filter(bytes -> bytes >= 0),
-                content.map(VolumeContent::parent).filter(name -> !name.isEmpty()));
+                content.map(VolumeContent::parent).filter(name -> !name.isEmpty()),
+                content.map(VolumeContent::deleteProtection));
     }
 
     static Map<VolumeId, VolumeContent> contents(Call call, Answer.Volumes listed) {
@@ -121,7 +125,10 @@ record Volume(
                                         call.sees(row.parent())
                                                 ? row
                                                 : new VolumeContent(
-                                                        row.id(), "", row.dataBytes())));
+                                                        row.id(),
+                                                        "",
+                                                        row.dataBytes(),
+                                                        row.deleteProtection())));
     }
 
     @Override

@@ -61,6 +61,8 @@ final class VolumeRoutes {
             Parameter.flag("snapshots", "Also deletes its snapshots.");
     private static final Parameter KEEP_SNAPSHOTS =
             Parameter.flag("keepSnapshots", "Keeps its snapshots, and its name reserved.");
+    private static final Parameter PURGE =
+            Parameter.flag("purge", "Does not keep it for the undelete period.");
 
     record NewVolume(
             @TextForm(name = true) String name,
@@ -137,7 +139,7 @@ final class VolumeRoutes {
                                 "deleteVolume",
                                 CHANGE_VOLUMES,
                                 "Deletes a volume and its data.")
-                        .with(FORCE, SNAPSHOTS, KEEP_SNAPSHOTS)
+                        .with(FORCE, SNAPSHOTS, KEEP_SNAPSHOTS, PURGE)
                         .performs(VolumeRoutes::delete),
                 Route.of(
                                 "GET /v1/volumes/{volume}/placement",
@@ -292,6 +294,7 @@ final class VolumeRoutes {
                                 call.flag(FORCE),
                                 call.flag(SNAPSHOTS),
                                 call.flag(KEEP_SNAPSHOTS)),
+                        call.flag(PURGE),
                         LOG::warn);
     }
 

@@ -1,0 +1,123 @@
+package io.ashlar.metadata.catalog.apply;
+
+import io.ashlar.common.config.Period;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.catalog.rules.ProtectionRule;
+import io.ashlar.metadata.catalog.rules.RenameRule;
+import io.ashlar.metadata.catalog.rules.SelectorQueue;
+import io.ashlar.metadata.catalog.rules.SelectorRule;
+import io.ashlar.metadata.catalog.rules.VolumeSchedules;
+import io.ashlar.metadata.model.DeletedVolume;
+import io.ashlar.metadata.model.DrillRow;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.ScheduleSettings;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
+import io.ashlar.metadata.table.Tables;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Takes a deleted volume's schedules, rewrite and former names out of the tables, so that no
+ * periodic task works on it, and puts them back when it is undeleted.
+ */
+final class SavedVolumeState {
+
+    private SavedVolumeState() {}
+
+    static DeletedVolume.Saved remove(Tables tables, VolumeRow volume) {
+        VolumeId id = volume.id();
+        DeletedVolume.Saved saved =
+                new DeletedVolume.Saved(
+                        volume.formerNames(),
+                        schedules(tables, id),
+                        SelectorRule.assignments(tables, id),
+                        tables.backups().get(id),
+                        tables.rewrites().get(id).filter(row -> row.progress().mixed()));
+        tables.volumes()
+                .put(id, RewriteChanges.remove(tables, volume).withNames(volume.name(), List.of()));
+        ScheduleChanges.forget(tables, id);
+        JobChanges.forget(tables, id);
+        SelectorChanges.forget(tables, id);
+        return saved;
+    }
+
+    private static List<DeletedVolume.Schedule> schedules(Tables tables, VolumeId id) {
+        List<DeletedVolume.Schedule> all = new ArrayList<>();
+        for (ScheduleRow row : VolumeSchedules.snapshots(tables, List.of(id))) {
+            all.add(
+                    new DeletedVolume.Schedule(
+                            row.id(),
+                            ScheduleSettings.ofSnapshots(
+                                    new Recurrence(row.every(), row.atSeconds()), row.keep()),
+                            false));
+        }
+        for (JobRow row : VolumeSchedules.jobs(tables, List.of(id))) {
+            Optional<Period> drills =
+                    tables.table(Schema.DRILLS).get(row.id()).flatMap(DrillRow::every);
+            all.add(
+                    new DeletedVolume.Schedule(
+                            row.id(),
+                            ScheduleSettings.ofBackups(row.recurrence(), row.task(), drills),
+                            ProtectionRule.isProtected(tables, row.id())));
+        }
+        return all;
+    }
+
+    /** Writes the row of an undeleted volume, and what was saved for it. */
+    static void restore(Tables tables, VolumeRow volume, DeletedVolume deleted, long atMillis) {
+        VolumeId id = volume.id();
+        DeletedVolume.Saved saved = deleted.saved();
+        List<String> former =
+                volume.name().equals(deleted.name())
+                        ? saved.formerNames().stream()
+                                .filter(name -> !RenameRule.isTaken(tables, name, id))
+                                .toList()
+                        : List.of();
+        VolumeRow named = volume.withNames(volume.name(), former);
+        tables.volumes().put(id, named);
+        // Without a heartbeat, the rewrite counts as interrupted.
+        saved.rewrite()
+                .ifPresent(
+                        row -> RewriteChanges.put(tables, named, row.updated(row.progress(), 0)));
+        saved.lastBackup().ifPresent(row -> tables.backups().put(id, row));
+        saved.schedules().forEach(row -> restore(tables, id, row, atMillis));
+        SelectorChanges.put(tables, id, saved.assignments());
+        if (!saved.assignments().isEmpty() && SelectorQueue.revision(tables) == 0) {
+            SelectorQueue.restartScan(tables); // imported tables, whose selectors were removed
+        }
+        SelectorQueue.add(tables, id);
+    }
+
+    /**
+     * The schedule keeps its id, because its snapshots refer to that. If it has continued for other
+     * volumes, this one rejoins it.
+     */
+    private static void restore(
+            Tables tables, VolumeId volume, DeletedVolume.Schedule saved, long atMillis) {
+        long id = saved.id();
+        if (tables.jobs().get(id).isPresent()) {
+            tables.jobs().put(id, tables.jobs().get(id).orElseThrow().including(volume));
+        } else if (tables.schedules().get(id).isPresent()) {
+            tables.schedules().put(id, tables.schedules().get(id).orElseThrow().including(volume));
+        } else {
+            SelectorChanges.putSchedule(tables, id, volume, saved.settings(), atMillis);
+            // A snapshot now would make the oldest one expire, which the user may have come back
+            // for.
+            tables.schedules()
+                    .get(id)
+                    .ifPresent(row -> tables.schedules().put(id, row.at(row.moment(atMillis))));
+            // The time exceeds every earlier epoch, which fences a run from before the deletion.
+            tables.jobs()
+                    .get(id)
+                    .ifPresent(
+                            row -> tables.jobs().put(id, row.with(row.state().inEpoch(atMillis))));
+            if (saved.adminOnly()) {
+                tables.table(Schema.PROTECTED_JOBS).put(id, id);
+            }
+        }
+    }
+}

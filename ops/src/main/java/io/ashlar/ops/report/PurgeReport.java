@@ -1,0 +1,16 @@
+package io.ashlar.ops.report;
+
+import io.ashlar.common.api.Internal;
+import java.util.List;
+
+/** The output of {@code ashlar volume purge}: each volume as {@code NAME~ID}. */
+@Internal
+public record PurgeReport(List<String> purged) implements Report {
+
+    @Override
+    public String text() {
+        return purged.isEmpty()
+                ? "no deleted volume is kept for undelete"
+                : "purged " + String.join("\npurged ", purged);
+    }
+}

@@ -1,0 +1,124 @@
+package io.ashlar.ops.api;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.Role;
+import io.ashlar.ops.action.MetadataRequests;
+import io.ashlar.ops.action.RecoverableVolumes;
+import io.ashlar.ops.cli.InProcessCommand;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the routes and commands for deleted volumes and delete protection. */
+class UndeleteApiTest {
+
+    private final TestApi api;
+    private final ApiClient tenant;
+
+    UndeleteApiTest(@TempDir Path store) {
+        api = new TestApi(store);
+        tenant = api.client("tenant", Role.VOLUMES, "a-", Quota.NONE);
+        ashlar("settings --undelete-period 7d");
+    }
+
+    @AfterEach
+    void stop() {
+        api.close();
+    }
+
+    private String ashlar(String line) {
+        String[] words = (line + " --metadata 127.0.0.1:6001").split(" ", -1);
+        return InProcessCommand.run(api.cluster, List.of(words));
+    }
+
+    private String createAndDelete(String name) {
+        api.createWithSnapshot(name);
+        String id = api.admin.send("GET /v1/volumes/" + name).expect(200).get("id").asText();
+        assertEquals(
+                204,
+                api.admin
+                        .send("DELETE /v1/volumes/" + name + "?snapshots=true&force=true")
+                        .status());
+        return id;
+    }
+
+    @Test
+    void aTenantUndeletesAndPurgesItsOwnVolumes() {
+        String first = createAndDelete("a-db");
+        String second = createAndDelete("a-db");
+        String foreign = createAndDelete("b-db");
+        assertEquals(List.of(first, second), tenant.list("/v1/deleted-volumes?limit=1", "id"));
+        tenant.send("GET /v1/volumes/a-db").expect(404);
+        tenant.send("DELETE /v1/deleted-volumes/" + foreign).expect(403);
+        tenant.send("DELETE /v1/deleted-volumes/0").expect(400);
+        for (int attempt = 0; attempt < 2; attempt++) {
+            tenant.withKey("k")
+                    .send("POST /v1/deleted-volumes/" + first + "/undelete {}")
+                    .expect(200);
+        }
+        assertEquals(1, tenant.list("/v1/volumes/a-db/snapshots").size());
+        tenant.send("POST /v1/deleted-volumes/" + second + "/undelete {}")
+                .expectProblem(409, "ALREADY_EXISTS", "--as NEW");
+        assertEquals(204, tenant.send("DELETE /v1/deleted-volumes/" + second).status());
+        assertEquals(
+                204,
+                tenant.send("DELETE /v1/volumes/a-db?snapshots=true&force=true&purge=true")
+                        .status());
+        assertEquals(List.of(foreign), api.admin.list("/v1/deleted-volumes", "id"));
+        assertTrue(
+                tenant.list("/v1/events", "message")
+                        .contains("token tenant: deleted volume a-db~" + second + " was purged"));
+    }
+
+    @Test
+    void aProtectedVolumeSaysSoAndIsNotDeleted() {
+        api.createWithSnapshot("a-db");
+        tenant.send("PUT /v1/volumes/a-db/delete-protection {'enabled':true}").expect(200);
+        tenant.send("DELETE /v1/volumes/a-db?force=true&snapshots=true")
+                .expectProblem(409, "CONFLICT", "ashlar volume unprotect a-db");
+        assertTrue(
+                tenant.send("GET /v1/volumes/a-db")
+                        .expect(200)
+                        .get("deleteProtection")
+                        .asBoolean());
+        assertTrue(ashlar("volume show a-db").contains("protected from deletion"));
+        ashlar("volume unprotect a-db");
+        ashlar("volume delete a-db --force --snapshots");
+    }
+
+    @Test
+    void aNameThatSeveralVolumesHadNeedsTheId() {
+        String first = "db~" + createAndDelete("db");
+        String second = "db~" + createAndDelete("db");
+        RecoverableVolumes deleted = new RecoverableVolumes(MetadataRequests.over(api.cluster));
+        assertEquals(
+                ErrorCode.CONFLICT,
+                assertThrows(StorageException.class, () -> deleted.get("db")).code());
+        assertEquals(
+                ErrorCode.NOT_FOUND,
+                assertThrows(StorageException.class, () -> deleted.get("d")).code());
+        assertTrue(ashlar("volume list --deleted").contains(second));
+        assertTrue(ashlar("volume show " + second).contains("ashlar volume undelete"));
+        ashlar("volume undelete " + first + " --as old");
+        assertEquals("purged " + second, ashlar("volume purge --all").strip());
+        assertEquals(List.of("old"), api.cluster.volumes());
+    }
+
+    @Test
+    void eachSettingLeavesTheOtherUnchanged() {
+        ashlar("settings --delete-snapshots-for-space off");
+        assertTrue(
+                ashlar("settings").contains("undelete period 1w, delete snapshots for space off"));
+        ashlar("settings --undelete-period off");
+        assertTrue(
+                ashlar("settings").contains("undelete period off, delete snapshots for space off"));
+    }
+}
