@@ -1166,6 +1166,20 @@ public sealed interface Command {
     @Internal
     record ProtectVolume(String name, boolean enabled) implements Command {}
 
+    /**
+     * Drops a group's offered point, or earlier points of a replica, to free space. The leader
+     * proposes it.
+     *
+     * @param device the device that lacks space, for display
+     */
+    @Internal
+    record DropPoints(String name, List<Long> points, String device) implements Command {
+        /** Copies the list. */
+        public DropPoints {
+            points = List.copyOf(points);
+        }
+    }
+
     /** Replaces the cluster's settings for deletion. Answered with {@code Done}. */
     @Internal
     record ConfigureDeletion(DeletionSettings settings) implements Command {}

@@ -247,6 +247,16 @@ public final class Chronicle {
                                                     0,
                                                     e.from()));
             case Event.VolumeLabelled _, Event.SnapshotLabelled _ -> NOTHING;
+            case Event.PointsDropped(Event.ReplicationChanged change, String text) ->
+                    () ->
+                            List.of(
+                                    row(
+                                            NewsKind.REPLICATION_CHANGED,
+                                            name(change.row().volumes().getFirst()),
+                                            "",
+                                            change.row().name(),
+                                            0,
+                                            text));
             case Event.ReplicationChanged e ->
                     ReplicationClusterEvents.watch(tables, e.row().name(), atMillis);
             case Event.ReplicationDeleted e ->

@@ -1,15 +1,11 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.HoldRule;
-import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.catalog.rules.Views;
-import io.ashlar.metadata.model.DeviceMirror;
-import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotKey;
@@ -23,7 +19,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -46,9 +41,6 @@ public final class Schedules {
      */
     private static final Duration MANUAL_TIMEOUT = Duration.ofMinutes(10);
 
-    /** The time for a device to reclaim a snapshot's space, and for its server to report that. */
-    private static final Duration RECLAIM_DELAY = Duration.ofSeconds(30);
-
     /**
      * The maximum number of snapshots in progress before further runs wait. Schedules are due at
      * the same moments, and thousands of snapshots at once would not be taken within their timeout.
@@ -62,7 +54,6 @@ public final class Schedules {
 
     private final Sweep sweep = new Sweep();
     private final NavigableMap<Long, ScheduleRow> settled = new TreeMap<>();
-    private final Map<DeviceId, Long> reclaimedAt = new HashMap<>();
     private final Map<SnapshotId, Long> planned = new HashMap<>();
     private final QuotaCheckQueue quotaChecks = new QuotaCheckQueue();
 
@@ -80,7 +71,6 @@ public final class Schedules {
     /** Resets the in-memory state after an election. */
     public void restart() {
         settled.clear();
-        reclaimedAt.clear();
         planned.clear();
         proposedIn.clear();
     }
@@ -88,7 +78,7 @@ public final class Schedules {
     /**
      * Returns the commands to propose now.
      *
-     * @param reports the last heartbeat report of each live server
+     * @param reports ignored, because {@link SpaceRelief} decides what is deleted for space
      * @param now the time in ms since 1970, which decides which schedules are due
      * @param nanos a monotonic time, which measures timeouts
      */
@@ -121,7 +111,6 @@ public final class Schedules {
             }
         }
         start(tables, runs, now, nanos, due);
-        reclaimSpace(tables, reports, nanos, due);
         return due;
     }
 
@@ -203,55 +192,5 @@ public final class Schedules {
             surplus.addAll(own.subList(0, Math.max(0, own.size() - schedule.keep())));
         }
         return surplus;
-    }
-
-    /**
-     * Deletes the oldest scheduled snapshot without a hold on each nearly full device, then waits
-     * for the space to be reclaimed.
-     */
-    private void reclaimSpace(
-            TablesView tables, Map<ServerId, ServerReport> reports, long nanos, List<Command> due) {
-        for (ServerReport report : reports.values()) {
-            for (ServerReport.DeviceSpace space : report.devices()) {
-
-                boolean waits =
-                        Optional.ofNullable(reclaimedAt.get(space.device()))
-                                .filter(at -> nanos - at < RECLAIM_DELAY.toNanos())
-                                .isPresent();
-                if (SpaceRule.nearlyFull(space) && !waits) {
-                    oldest(tables, space.device())
-                            .ifPresent(row -> {
-                                reclaimedAt.put(space.device(), nanos);
-                                due.add(
-                                        new Command.ExpireSnapshot(
-                                                row.volume(),
-                                                row.id(),
-                                                text(tables, space.device())));
-                            });
-                }
-            }
-        }
-    }
-
-    private static String text(TablesView tables, DeviceId device) {
-        DeviceRow row = tables.devices().get(device).orElseThrow();
-        return row.path() + " of " + row.server();
-    }
-
-    private static Optional<SnapshotRow> oldest(TablesView tables, DeviceId device) {
-        Set<VolumeId> found = new HashSet<>();
-        tables.placed()
-                .scan(
-                        DeviceMirror.first(device),
-                        DeviceMirror.last(device),
-                        (_, at) -> found.add(at.volume()));
-        HoldRule holds = HoldRule.withoutClock(tables);
-        return found.stream()
-                .flatMap(volume -> Views.namedSnapshots(tables, volume).stream())
-                .filter(row -> row.schedule() != 0 && row.taken())
-                .filter(row -> holds.allows(row, HoldRule.Deletion.SPACE))
-                .min(
-                        Comparator.comparingLong(SnapshotRow::atMillis)
-                                .thenComparing(SnapshotRow::id));
     }
 }

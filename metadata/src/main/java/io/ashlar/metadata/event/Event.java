@@ -1212,6 +1212,19 @@ public sealed interface Event {
         }
     }
 
+    /**
+     * Points of a replication group were dropped to free space. Precondition: that of the change.
+     *
+     * @param text the text of the cluster event
+     */
+    @Internal
+    record PointsDropped(ReplicationChanged change, String text) implements Event {
+        @Override
+        public int level() {
+            return Feature.SPACE_ORDER.peerLevel();
+        }
+    }
+
     /** A replication group was deleted. Precondition: it has this id and version. */
     @Internal
     record ReplicationDeleted(String name, UUID id, long version, boolean volumes)

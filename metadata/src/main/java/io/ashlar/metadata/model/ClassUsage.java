@@ -1,6 +1,7 @@
 package io.ashlar.metadata.model;
 
 import io.ashlar.common.api.Internal;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -10,6 +11,7 @@ import java.util.Optional;
  * @param devicesUnknown the devices without a current report, which {@code bytes} omits
  * @param provisionedBytes the size to which the mirrors on the devices can grow, without snapshots
  * @param bytes empty if no device has a current report
+ * @param shortages who has taken the space of the devices that are shortest of it, for display
  */
 @Internal
 public record ClassUsage(
@@ -17,7 +19,8 @@ public record ClassUsage(
         int devices,
         int devicesUnknown,
         long provisionedBytes,
-        Optional<Bytes> bytes) {
+        Optional<Bytes> bytes,
+        List<String> shortages) {
 
     /** The space that holds data, and the space that can take more. */
     @Internal

@@ -85,6 +85,8 @@ public enum Feature {
     COMPRESSION(8, 8),
     /** Roles of replication, and lost blocks of snapshots, in the conditions of volumes. */
     REPLICA_HEALTH(14, 0),
+    /** Reports of full file systems, and records of the points that are dropped for space. */
+    SPACE_ORDER(14, 9),
     /** Replication to another cluster. */
     REPLICATION(13, 8),
     /** The undelete period, delete protection, and the cluster's settings for deletion. */

@@ -158,8 +158,8 @@ public enum NewsKind {
     @Internal
     SELECTOR_UNMATCHED,
     /**
-     * A replication group was created or deleted, has another role, or has a split brain. Fields:
-     * volume (its first), other (its name), text.
+     * A replication group was created or deleted, has another role or a split brain, or has dropped
+     * points for space. Fields: volume (its first), other (its name), text.
      */
     @Internal
     REPLICATION_CHANGED,

@@ -1,19 +1,24 @@
 package io.ashlar.metadata.model;
 
 import io.ashlar.common.api.Internal;
+import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
 import java.util.List;
 
 /**
- * The part of a {@link ServerLoad} that describes the server's background work that needs space.
+ * The part of a {@link ServerLoad} that describes the server's background work and devices that
+ * need space.
  *
  * @param flattens at most {@link #MAX_FLATTENS} of the flattens that the server coordinates
  * @param refused at most {@link #MAX_REFUSED} of its mirrors whose resync has stopped for lack of
  *     space
+ * @param fileSystemFull its devices that cannot grow to their capacity, because their file system
+ *     is full
  */
 @Internal
-public record SpaceDemand(List<Flatten> flattens, List<RefusedCopy> refused) {
+public record SpaceDemand(
+        List<Flatten> flattens, List<RefusedCopy> refused, List<DeviceId> fileSystemFull) {
 
     /** The maximum number of flattens in a report. The others wait for their turn. */
     public static final int MAX_FLATTENS = 32;
@@ -51,5 +56,11 @@ public record SpaceDemand(List<Flatten> flattens, List<RefusedCopy> refused) {
     public SpaceDemand {
         flattens = List.copyOf(flattens);
         refused = List.copyOf(refused);
+        fileSystemFull = List.copyOf(fileSystemFull);
+    }
+
+    /** Creates the demand of a server whose file systems have room. */
+    public SpaceDemand(List<Flatten> flattens, List<RefusedCopy> refused) {
+        this(flattens, refused, List.of());
     }
 }

@@ -10,7 +10,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Balancer;
 import io.ashlar.metadata.catalog.CopyWatch;
 import io.ashlar.metadata.catalog.DeletedVolumeExpiry;
-import io.ashlar.metadata.catalog.DrillSpace;
 import io.ashlar.metadata.catalog.GroupState;
 import io.ashlar.metadata.catalog.Handovers;
 import io.ashlar.metadata.catalog.JobScheduler;
@@ -24,6 +23,7 @@ import io.ashlar.metadata.catalog.Schedules;
 import io.ashlar.metadata.catalog.SelectorSync;
 import io.ashlar.metadata.catalog.Sessions;
 import io.ashlar.metadata.catalog.SlowDevices;
+import io.ashlar.metadata.catalog.SpaceRelief;
 import io.ashlar.metadata.codec.BatchCodec;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ServerReport;
@@ -109,6 +109,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private final DeletedVolumeExpiry deletedVolumes = new DeletedVolumeExpiry();
     private final Balancer balancer = new Balancer();
     private final Schedules schedules = new Schedules();
+    private final SpaceRelief space = new SpaceRelief();
     private final JobScheduler jobs =
             new JobScheduler(() -> ThreadLocalRandom.current().nextDouble());
     private final Reachability reachability =
@@ -391,6 +392,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             copies.restart();
             balancer.restart();
             schedules.restart();
+            space.restart();
             jobs.restart();
             reachability.restart();
             slowDevices.restart();
@@ -493,7 +495,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             due.addAll(schedules.due(view, observed.reports(), System.currentTimeMillis(), now));
             due.addAll(SelectorSync.due(view));
             due.addAll(jobs.due(view, observed.nowMillis(), now));
-            due.addAll(DrillSpace.due(view, observed));
+            due.addAll(space.due(view, observed, now));
             due.addAll(MaintenanceExpiry.due(view, observed.nowMillis()));
             due.addAll(deletedVolumes.due(view, observed.nowMillis()));
             due.addAll(slowDevices.due(view, now));

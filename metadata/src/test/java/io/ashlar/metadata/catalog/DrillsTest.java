@@ -187,7 +187,7 @@ class DrillsTest {
     }
 
     private List<Command> stops() {
-        return DrillSpace.due(tables, new Observed(reports, Set.of(), Map.of()));
+        return new SpaceRelief().due(tables, new Observed(reports, Set.of(), Map.of()), 0);
     }
 
     @Test

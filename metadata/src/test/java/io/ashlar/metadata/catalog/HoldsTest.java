@@ -14,15 +14,17 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Hold;
 import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.Liveness;
+import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Neither retention nor a full device deletes a snapshot that is still needed. */
@@ -56,23 +58,23 @@ class HoldsTest {
         return new Command.HoldSnapshot(new HoldRow(id, oldest.key(), "a backup", 0), renewal);
     }
 
-    /** Returns the snapshots that the leader would delete now. */
+    /**
+     * Returns the snapshots that the leader deletes for full devices, or would delete for
+     * retention.
+     */
     private List<SnapshotId> expired(boolean full) {
-        ServerReport report =
-                new ServerReport(
-                        "",
-                        List.of(),
-                        List.of(
-                                new ServerReport.DeviceSpace(
-                                        Cluster.device(1), Cluster.GIB, full ? 0 : Cluster.GIB)));
+        ShortDevices devices = new ShortDevices(cluster);
+        devices.store(
+                db,
+                IntStream.range(0, cluster.tables.snapshots().rows().size())
+                        .mapToObj(i -> ShortDevices.span(i, i, 200))
+                        .toArray(MirrorSpace.Span[]::new));
         cluster.now += 60_000;
-        return schedules
-                .due(
-                        cluster.tables,
-                        Map.of(Cluster.server(1), report),
-                        cluster.now,
-                        cluster.now * 1_000_000)
-                .stream()
+        return Stream.concat(
+                        schedules
+                                .due(cluster.tables, Map.of(), cluster.now, cluster.now * 1_000_000)
+                                .stream(),
+                        devices.run(full ? 40 : 0).stream())
                 .filter(Command.ExpireSnapshot.class::isInstance)
                 .map(command -> ((Command.ExpireSnapshot) command).snapshot())
                 .toList();
@@ -95,6 +97,7 @@ class HoldsTest {
         cluster.refused(ErrorCode.IN_USE, new Command.RemoveSchedule(schedule, true));
 
         cluster.accepted(revert.end(RewriteRow.End.UNDONE));
+        fire();
         assertEquals(List.of(oldest.id()), expired(false));
     }
 

@@ -28,7 +28,6 @@ import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.RunnerRow;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.VolumePolicy;
@@ -322,21 +321,6 @@ class JobsTest {
                 "scheduled backup",
                 new Command.CloneSnapshot(
                         new UUID(9, 9), "data", name, "copy", 0, new VolumePolicy(1, 1)));
-    }
-
-    @Test
-    void theSnapshotOfARunIsKeptWhenADeviceGetsFull() {
-        startRunner(1);
-        schedule("data");
-        pass(1);
-        takeSnapshots();
-        ServerReport full =
-                new ServerReport(
-                        "",
-                        List.of(),
-                        List.of(new ServerReport.DeviceSpace(Cluster.device(1), 100 * GIB, 0)));
-        new Schedules().due(tables, Map.of(server(1), full), now, 0).forEach(catalog::submit);
-        assertEquals(1, tables.snapshots().rows().size());
     }
 
     @Test

@@ -80,6 +80,7 @@ final class PairCluster {
     final Repairs repairs = new Repairs();
     final Balancer balancer = new Balancer();
     final Schedules schedules = new Schedules();
+    final SpaceRelief space = new SpaceRelief();
     final JobScheduler jobs = new JobScheduler(() -> 0);
     final SlowDevices slowDevices = new SlowDevices(STEP);
 

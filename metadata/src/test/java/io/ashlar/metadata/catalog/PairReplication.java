@@ -94,6 +94,7 @@ final class PairReplication {
                 group().flatMap(row -> row.state().held().stream().findFirst())
                         .map(ReplicationPoint::id)
                         .orElse(0L);
+        all.add(new Command.DropPoints(GROUP, List.of(point), "a full device"));
         for (RoleChange change : RoleChange.values()) {
             all.add(new Command.ChangeRole(GROUP, change));
         }

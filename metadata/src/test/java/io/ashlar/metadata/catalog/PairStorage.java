@@ -9,12 +9,15 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.KnownSizes;
 import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.ServerLoad;
@@ -32,6 +35,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * The data that the devices of a {@link PairCluster} hold, and the checks on it. A content is a
@@ -238,6 +243,42 @@ final class PairStorage {
                 .rows()
                 .forEach(row -> otherData.merge(row.id(), free(row.id()) - bytes, Long::sum));
         filledByClients |= bytes < HEADROOM;
+    }
+
+    /** Adds sizes by which the deletion of any snapshot relieves a device. */
+    Observed withLargeSnapshots(Observed observed) {
+        KnownSizes known =
+                new KnownSizes() {
+                    @Override
+                    public Optional<MirrorSpace> find(MirrorId mirror) {
+                        VolumeId volume =
+                                tables.extents()
+                                        .get(tables.locations().get(mirror).orElseThrow().extent())
+                                        .orElseThrow()
+                                        .volume();
+                        List<SnapshotId> ids =
+                                tables.snapshots().rows().stream()
+                                        .filter(row -> row.volume().equals(volume))
+                                        .map(SnapshotRow::id)
+                                        .toList();
+                        return Optional.of(
+                                new MirrorSpace(
+                                        mirror,
+                                        true,
+                                        ids,
+                                        IntStream.range(0, ids.size())
+                                                .mapToObj(i -> new MirrorSpace.Span(i, i, HEADROOM))
+                                                .toList()));
+                    }
+
+                    @Override
+                    public Set<DeviceId> listed() {
+                        return Set.of();
+                    }
+                };
+        Map<ServerId, ServerReport> reports = new HashMap<>(observed.reports());
+        reports.replaceAll((_, report) -> report.withLoad(report.load().withSizes(known)));
+        return new Observed(reports, observed.cutOff(), observed.levels());
     }
 
     void removeOtherData() {

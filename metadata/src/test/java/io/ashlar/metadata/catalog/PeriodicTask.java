@@ -5,6 +5,7 @@ import static io.ashlar.metadata.catalog.Cluster.server;
 
 import io.ashlar.common.config.Period;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.space.SpaceOrder;
 import io.ashlar.metadata.model.MaintenanceWindow;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.ScheduleSettings;
@@ -21,7 +22,7 @@ enum PeriodicTask {
     SCHEDULES(Schedules.class),
     SELECTORS(SelectorSync.class),
     JOBS(JobScheduler.class),
-    DRILL_SPACE(DrillSpace.class),
+    SPACE(SpaceRelief.class),
     MAINTENANCE(MaintenanceExpiry.class),
     DELETED_VOLUMES(DeletedVolumeExpiry.class),
     SLOW_DEVICES(SlowDevices.class);
@@ -45,7 +46,12 @@ enum PeriodicTask {
                                     c.tables, c.group().observed().reports(), c.millis, c.nanos);
                     case SELECTORS -> SelectorSync.due(c.tables);
                     case JOBS -> c.jobs.due(c.tables, c.millis, c.nanos);
-                    case DRILL_SPACE -> DrillSpace.due(c.tables, c.group().observed());
+                    // Its clock runs faster, so that a shortage of one step counts as lasting.
+                    case SPACE ->
+                            c.space.due(
+                                    c.tables,
+                                    c.storage.withLargeSnapshots(c.group().observed()),
+                                    c.nanos * SpaceOrder.LASTING.toSeconds());
                     case MAINTENANCE -> MaintenanceExpiry.due(c.tables, c.millis);
                     case DELETED_VOLUMES -> new DeletedVolumeExpiry().due(c.tables, c.millis);
                     case SLOW_DEVICES -> c.slowDevices.due(c.tables, c.nanos);
@@ -89,7 +95,7 @@ enum PeriodicTask {
                                     ScheduleSettings.ofSnapshots(
                                             new Recurrence(new Period(60), 0), 1)));
             case JOBS -> c.runnerBusy = false;
-            case DRILL_SPACE -> {
+            case SPACE -> {
                 c.workers.startDrill(PairCluster.MIB);
                 c.storage.leaveFree(PairStorage.CAPACITY / 20);
             }

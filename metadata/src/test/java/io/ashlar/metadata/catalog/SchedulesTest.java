@@ -4,7 +4,6 @@ import static io.ashlar.metadata.catalog.Cluster.ABLE;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.cuts;
-import static io.ashlar.metadata.catalog.Cluster.device;
 import static io.ashlar.metadata.catalog.Cluster.holder;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -14,7 +13,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ClusterId;
-import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -24,7 +22,6 @@ import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ScheduleRow;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
@@ -46,8 +43,6 @@ class SchedulesTest {
     private final Catalog catalog =
             new Catalog(new ClusterId(new UUID(7, 7)), Duration.ofSeconds(2), () -> 5);
     private Schedules leader = new Schedules();
-    private Map<ServerId, ServerReport> reports = Map.of();
-    private long clockWentBackNanos;
 
     @BeforeEach
     void begin() {
@@ -84,8 +79,8 @@ class SchedulesTest {
     }
 
     private List<Command> look(long now) {
-        long nanos = TimeUnit.MILLISECONDS.toNanos(now) + clockWentBackNanos;
-        return leader.due(catalog.tables(), reports, now, nanos);
+        long nanos = TimeUnit.MILLISECONDS.toNanos(now);
+        return leader.due(catalog.tables(), Map.of(), now, nanos);
     }
 
     private void takeAll() {
@@ -275,51 +270,6 @@ class SchedulesTest {
         look(noon + 601_000).forEach(catalog::submit);
         assertEquals(List.of(), names("data"));
         assertEquals(List.of("SNAPSHOT_FAILED data@s: it took longer than 600 s"), news());
-    }
-
-    @Test
-    void aFullDeviceDeletesTheOldestScheduledSnapshotAndNoManualOne() {
-        catalog.submit(
-                new Command.PlanSnapshots(
-                        new UUID(1, 1), List.of(new Command.WantedSnapshot("data", "mine")), 0));
-        takeAll();
-        scheduled("data", 5);
-        pass("2026-12-23T12:00:00Z");
-        pass("2026-12-23T13:00:00Z");
-        reports = Map.of(server(1), report(4 * GIB));
-        pass("2026-12-23T13:10:00Z");
-        assertEquals(3, names("data").size());
-        reports = Map.of(server(1), report(3 * GIB));
-        pass("2026-12-23T13:11:00Z");
-        assertEquals(List.of("mine", "auto-2026-12-23T13-00-00Z-1h"), names("data"));
-        assertEquals(
-                List.of("SNAPSHOT_GAVE_WAY data@auto-2026-12-23T12-00-00Z-1h: /disk/1 of server-1"),
-                news());
-        pass("2026-12-23T13:11:20Z"); // the space is still being reclaimed
-        assertEquals(2, names("data").size());
-        pass("2026-12-23T13:12:00Z");
-        pass("2026-12-23T13:13:00Z");
-        assertEquals(List.of("mine"), names("data"));
-    }
-
-    @Test
-    void aDeviceIsRelievedThoughTheClockWentBack() {
-        scheduled("data", 5);
-        pass("2026-12-23T12:00:00Z");
-        pass("2026-12-23T13:00:00Z");
-        reports = Map.of(server(1), report(3 * GIB));
-        pass("2026-12-23T13:11:00Z");
-        assertEquals(1, names("data").size());
-        clockWentBackNanos = Duration.ofHours(1).toNanos();
-        pass("2026-12-23T12:12:00Z");
-        assertEquals(List.of(), names("data"));
-    }
-
-    private static ServerReport report(long free) {
-        return new ServerReport(
-                "1",
-                List.of(),
-                List.of(new ServerReport.DeviceSpace(device(1), 100 * GIB - free, free)));
     }
 
     @Test

@@ -611,6 +611,8 @@ public final class Samples {
                         Optional.of(ReplicationSamples.REMOTE),
                         Optional.of(ReplicationSamples.REMOTE)),
                 new Event.ReplicationChanged(ReplicationSamples.GROUP, 4),
+                new Event.PointsDropped(
+                        new Event.ReplicationChanged(ReplicationSamples.GROUP, 4), "dropped"),
                 new Event.ReplicationDeleted("shop", ReplicationSamples.ID, 12, true),
                 new Event.IdleRecorded(VOLUME, 2, 3),
                 new Event.DeletionConfigured(DELETION),
@@ -806,6 +808,7 @@ public final class Samples {
                         13,
                         ReplicationSamples.GROUP.state(),
                         ReplicationSamples.GROUP.status()),
+                new Command.DropPoints("shop", List.of(5L), "/disk"),
                 new Command.RecordIdle(VOLUME, 2, 3),
                 new Command.ConfigureDeletion(DELETION),
                 new Command.DeletePermanently(
@@ -1333,7 +1336,8 @@ public final class Samples {
                                                 3,
                                                 1,
                                                 90,
-                                                Optional.of(new ClassUsage.Bytes(10, 20)))),
+                                                Optional.of(new ClassUsage.Bytes(10, 20)),
+                                                List.of())),
                                 List.of(
                                         new PrefixUsage(
                                                 "ci-",

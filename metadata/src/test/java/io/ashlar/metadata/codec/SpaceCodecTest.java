@@ -92,4 +92,16 @@ class SpaceCodecTest {
         assertEquals(golden, HEX.formatHex(ReplyCodec.toBytes(reply)));
         assertEquals(reply, ReplyCodec.fromBytes(ByteBuffer.wrap(HEX.parseHex(golden))));
     }
+
+    @Test
+    void aFullFileSystemKeepsItsBytes() throws IOException {
+        SpaceDemand demand =
+                new SpaceDemand(List.of(), List.of(), List.of(new DeviceId(new UUID(1, 2))));
+        ServerReport report = ServerReport.NONE.withLoad(ServerLoad.NONE.withDemand(demand));
+        String golden = "2217b20e14" + "1a12090100000000000000110200000000000000";
+
+        assertEquals(golden, HEX.formatHex(ReportCodec.encode(report).toByteArray()));
+        assertEquals(
+                report, ReportCodec.decode(Requests.ServerReport.parseFrom(HEX.parseHex(golden))));
+    }
 }

@@ -80,6 +80,12 @@ public record ClusterTables(
                 .map(message -> message.substring(message.lastIndexOf(LARGEST_USERS)));
     }
 
+    /** Whether the device cannot grow to its size, because its file system is full. */
+    boolean hasFullFileSystem(DeviceId device) {
+        return reports.stream()
+                .anyMatch(report -> report.load().demand().fileSystemFull().contains(device));
+    }
+
     private Optional<Problem> fullProblem(DeviceId device) {
         return problems.stream()
                 .filter(problem -> problem.kind().equals(Problem.DEVICE_FULL))

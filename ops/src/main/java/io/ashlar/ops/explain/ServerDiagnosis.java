@@ -95,9 +95,19 @@ public final class ServerDiagnosis {
     /** The finding for a full device, which applies to all volumes with a mirror on it. */
     static Finding full(ServerId server, DeviceId device, ClusterTables cluster) {
         String path = cluster.path(device);
+        String what = "the device " + path + " of " + server + " is full: writes are refused";
+        if (cluster.hasFullFileSystem(device)) {
+            return new Finding(
+                    Urgency.AT_RISK,
+                    what,
+                    "other files have filled its file system before the device reached its size",
+                    "Reads still work, and no snapshot is deleted for this. Writes resume when the file system has space.",
+                    "On %s, remove other files from the file system of %s, or enlarge it."
+                            .formatted(server, path));
+        }
         return new Finding(
                 Urgency.AT_RISK,
-                "the device " + path + " of " + server + " is full: writes are refused",
+                what,
                 cluster.largestUsers(device)
                         .orElse("the volumes with a mirror on it have used all its space"),
                 "Reads, trims and deletions still work. Writes resume when space is free.",

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** The output of {@code ashlar df}. A figure that is not known is empty. */
 @Internal
@@ -39,7 +40,10 @@ public record SpaceReport(
             Optional<Long> usedBytes,
             @JsonPropertyDescription("The size to which their mirrors can grow, without snapshots.")
                     long provisionedBytes,
-            Optional<Long> freeBytes) {
+            Optional<Long> freeBytes,
+            @JsonPropertyDescription(
+                            "Who has taken the space of up to three devices that are short of it. The wording may change.")
+                    List<String> shortages) {
 
         private static ClassSpace of(ClassUsage usage) {
             return new ClassSpace(
@@ -49,7 +53,8 @@ public record SpaceReport(
                     usage.bytes().map(ClassUsage.Bytes::usable),
                     usage.bytes().map(ClassUsage.Bytes::used),
                     usage.provisionedBytes(),
-                    usage.bytes().map(ClassUsage.Bytes::free));
+                    usage.bytes().map(ClassUsage.Bytes::free),
+                    usage.shortages());
         }
     }
 
@@ -195,6 +200,10 @@ public record SpaceReport(
     @Override
     public String text() {
         return classTable()
+                + classes.stream()
+                        .flatMap(row -> row.shortages.stream())
+                        .map(line -> "\n" + line)
+                        .collect(Collectors.joining())
                 + "\n\n"
                 + prefixTable()
                 + "\n\n"

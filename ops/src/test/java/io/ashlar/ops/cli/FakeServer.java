@@ -15,6 +15,7 @@ import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.NvmeConnection;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.SpaceDemand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,6 +36,7 @@ final class FakeServer {
         final DeviceId id = new DeviceId(UUID.randomUUID());
         final String path;
         boolean hung;
+        boolean fileSystemFull;
 
         Disk(String path) {
             this.path = path;
@@ -101,15 +103,27 @@ final class FakeServer {
                             .filter(mirror -> mirror.getKey().device().equals(disk.id))
                             .mapToLong(Map.Entry::getValue)
                             .sum();
-            space.add(new ServerReport.DeviceSpace(disk.id, used, Math.max(0, CAPACITY - used)));
+            space.add(
+                    new ServerReport.DeviceSpace(
+                            disk.id, used, disk.fileSystemFull ? 0 : Math.max(0, CAPACITY - used)));
         }
-        ServerLoad load =
-                copies.withMirrors(
-                        mirrors.entrySet().stream()
-                                .map(mirror ->
-                                        new ServerLoad.MirrorSize(
-                                                mirror.getKey().mirror(), mirror.getValue()))
+        SpaceDemand demand =
+                new SpaceDemand(
+                        copies.demand().flattens(),
+                        copies.demand().refused(),
+                        disks.stream()
+                                .filter(disk -> disk.fileSystemFull)
+                                .map(disk -> disk.id)
                                 .toList());
+        ServerLoad load =
+                copies.withDemand(demand)
+                        .withMirrors(
+                                mirrors.entrySet().stream()
+                                        .map(mirror ->
+                                                new ServerLoad.MirrorSize(
+                                                        mirror.getKey().mirror(),
+                                                        mirror.getValue()))
+                                        .toList());
         DeviceChecks checks =
                 new DeviceChecks(
                         devices(),

@@ -179,6 +179,24 @@ class ServerRemediesTest extends Remedies {
         assertHealthy();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"status", "explain", "explain db"})
+    void otherFilesAreRemovedFromAFullFileSystem(String line) {
+        create("db", 3);
+        FakeServer.Disk disk = site.server("server-1").disk();
+        disk.fileSystemFull = true;
+        site.pass(Duration.ofSeconds(1));
+        finding(line, "other files have filled its file system")
+                .perform(
+                        "remove (those|other) files",
+                        _ -> {
+                            disk.fileSystemFull = false;
+                            site.pass(Duration.ofSeconds(1));
+                        })
+                .assertGone();
+        assertHealthy();
+    }
+
     @Test
     void aDeviceIsAddedForAFullOne() {
         ashlar("volume create a --size 40GiB");

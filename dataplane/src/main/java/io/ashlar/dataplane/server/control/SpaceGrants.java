@@ -56,7 +56,8 @@ public final class SpaceGrants {
                 devices.stream()
                         .flatMap(device -> device.refusedCopies().stream())
                         .limit(SpaceDemand.MAX_REFUSED)
-                        .toList());
+                        .toList(),
+                devices.stream().filter(LogStore::isFileSystemFull).map(LogStore::device).toList());
     }
 
     /** Whether {@link #poll} may learn anything. Thread-safe. */

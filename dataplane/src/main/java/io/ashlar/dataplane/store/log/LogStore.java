@@ -134,6 +134,12 @@ public final class LogStore implements DeviceStore {
         thread.core().admission().exempt(awaited);
     }
 
+    /** Returns whether a full file system limits the device's free space. Thread-safe. */
+    @Internal
+    public boolean isFileSystemFull() {
+        return thread.core().admission().isFileSystemFull();
+    }
+
     /** Returns the mirrors whose resync waits for space. Thread-safe. */
     public List<SpaceDemand.RefusedCopy> refusedCopies() {
         return thread.core().admission().refusedCopies();

@@ -4,6 +4,7 @@ import static io.ashlar.dataplane.store.log.Samples.M1;
 import static io.ashlar.dataplane.store.log.Samples.payload;
 import static io.ashlar.dataplane.store.log.Samples.range;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -133,11 +134,13 @@ final class FullFileSystemTest {
     @Test
     void endsWhenThereIsSpaceAgain() {
         fill();
+        assertTrue(device.admission().isFileSystemFull());
         left = 64 << 20;
         done(new StoreRequest.Persist(Standing.NEW));
         assertTrue(device.roomBytes() > 8 << 20, "only " + device.roomBytes());
         fill();
         assertTrue(seq * BYTES > 16 << 20, "full after " + seq * BYTES + " bytes of 32 MiB");
+        assertFalse(device.admission().isFileSystemFull());
     }
 
     @Test

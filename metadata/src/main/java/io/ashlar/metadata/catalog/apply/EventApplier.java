@@ -34,6 +34,7 @@ public final class EventApplier {
             case Event.VolumePublished e -> VolumeChanges.published(tables, e);
             case Event.RemoteChanged e -> ReplicationChanges.remote(tables, e);
             case Event.ReplicationChanged e -> ReplicationChanges.changed(tables, e);
+            case Event.PointsDropped e -> ReplicationChanges.changed(tables, e.change());
             case Event.ReplicationDeleted e -> ReplicationChanges.deleted(tables, e);
             case Event.IdentityAdopted e -> IdentityChanges.adopted(tables, e);
             case Event.IdleRecorded e -> ReplicationChanges.idle(tables, e);

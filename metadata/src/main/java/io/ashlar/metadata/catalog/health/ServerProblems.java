@@ -1,8 +1,10 @@
 package io.ashlar.metadata.catalog.health;
 
+import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.Verdict;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,11 +27,13 @@ final class ServerProblems {
             } else if (!health.missingDevices().contains(device.id())
                     && health.space().on(device.id()) == Verdict.NO) {
                 problems.add(
-                        full(
-                                device,
-                                problems.size() < MAX_WITH_USERS
-                                        ? "; " + users.apply(device.id())
-                                        : ""));
+                        hasFullFileSystem(health, device)
+                                ? fullFileSystem(device)
+                                : full(
+                                        device,
+                                        problems.size() < MAX_WITH_USERS
+                                                ? "; " + users.apply(device.id())
+                                                : ""));
             }
         }
         health.peersDown().stream()
@@ -52,6 +56,27 @@ final class ServerProblems {
                 device.server() + ":" + device.path(),
                 "device %s of server '%s' is full, so writes to the volumes with a mirror on it fail: add a device, or trim or delete volumes or snapshots%s"
                         .formatted(device.path(), device.server(), users));
+    }
+
+    private static boolean hasFullFileSystem(Health health, DeviceRow device) {
+        return health.leader()
+                .reports()
+                .getOrDefault(device.server(), ServerReport.NONE)
+                .load()
+                .demand()
+                .fileSystemFull()
+                .contains(device.id());
+    }
+
+    private static Problem fullFileSystem(DeviceRow device) {
+        return new Problem(
+                Problem.DEVICE_FULL,
+                device.server() + ":" + device.path(),
+                "device %s of server '%s' is full, so writes to the volumes with a mirror on it fail: other files have filled its file system before the device reached its size of %s; remove those files, or enlarge the file system"
+                        .formatted(
+                                device.path(),
+                                device.server(),
+                                new ByteSize(device.capacityBytes())));
     }
 
     private static Problem down(String peer, int spare) {

@@ -148,6 +148,7 @@ public final class CommandPlanner {
             case Command.ServePeer c -> RolePlans.serve(tables, leader, c);
             case Command.AdvanceReplication c -> ReplicationPlans.advance(tables, leader, c);
             case Command.AdoptIdentity c -> IdentityPlans.adopt(tables, leader, c);
+            case Command.DropPoints c -> PointSpacePlans.drop(tables, leader, c);
             case Command.RecordIdle c -> ReplicationPlans.idle(tables, c);
             case Command.LabelSnapshot c -> NamingPlans.label(tables, c);
             case Command.SetLabels c -> NamingPlans.label(tables, leader, c);

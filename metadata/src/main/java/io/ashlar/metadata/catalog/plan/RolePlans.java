@@ -197,6 +197,7 @@ final class RolePlans {
                         && ReplicationRule.stage(tables, row) != ReplicationView.Stage.BROKEN)) {
             return state;
         }
+        PointSpacePlans.checkOffer(tables, leader, row);
         return state.afterLosses(ReplicationRule.losses(tables, row))
                 .taking(kind, leader.clockMillis());
     }

@@ -5,7 +5,6 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.catalog.rules.Dependents;
-import io.ashlar.metadata.catalog.rules.ExtentSizes;
 import io.ashlar.metadata.catalog.rules.JobRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.ProjectedDeletion;
@@ -13,7 +12,7 @@ import io.ashlar.metadata.catalog.rules.SpaceAccounts;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.catalog.rules.VolumeNames;
 import io.ashlar.metadata.catalog.rules.VolumeSpace;
-import io.ashlar.metadata.model.DeviceMirror;
+import io.ashlar.metadata.catalog.space.SpaceUsers;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
@@ -21,7 +20,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -72,19 +70,20 @@ public final class LargestUsers {
         LargestUsers users =
                 new LargestUsers(
                         tables, SpaceAccounts.on(tables, leader.reports(), List.of(device)));
-        return bytesByVolume(tables, leader, device).entrySet().stream()
-                .sorted(Map.Entry.<VolumeId, Long>comparingByValue().reversed())
-                .limit((long) CANDIDATES * limit)
-                .flatMap(entry -> users.of(users.accounts.volume(entry.getKey())).stream())
-                .filter(user -> user.freesBytes > 0)
-                // If a snapshot frees as much as its volume, it is the smaller loss.
-                .sorted(
-                        Comparator.comparingLong(User::freesBytes)
-                                .reversed()
-                                .thenComparing(user -> user.kind != Kind.SNAPSHOT)
-                                .thenComparing(User::name))
-                .limit(limit)
-                .toList();
+        return new SpaceUsers(tables, leader)
+                .bytesByVolume(device).entrySet().stream()
+                        .sorted(Map.Entry.<VolumeId, Long>comparingByValue().reversed())
+                        .limit((long) CANDIDATES * limit)
+                        .flatMap(entry -> users.of(users.accounts.volume(entry.getKey())).stream())
+                        .filter(user -> user.freesBytes > 0)
+                        // If a snapshot frees as much as its volume, it is the smaller loss.
+                        .sorted(
+                                Comparator.comparingLong(User::freesBytes)
+                                        .reversed()
+                                        .thenComparing(user -> user.kind != Kind.SNAPSHOT)
+                                        .thenComparing(User::name))
+                        .limit(limit)
+                        .toList();
     }
 
     /**
@@ -112,22 +111,6 @@ public final class LargestUsers {
                         user.name,
                         Dependents.quoted(user.commands),
                         new ByteSize(user.freesBytes));
-    }
-
-    private static Map<VolumeId, Long> bytesByVolume(
-            TablesView tables, LeaderView leader, DeviceId device) {
-        Map<VolumeId, Long> bytes = new TreeMap<>();
-        ExtentSizes sizes = new ExtentSizes(tables, leader.reports());
-        tables.placed()
-                .scan(
-                        DeviceMirror.first(device),
-                        DeviceMirror.last(device),
-                        (key, at) ->
-                                sizes.find(key.mirror())
-                                        .ifPresent(space ->
-                                                bytes.merge(
-                                                        at.volume(), space.bytes(), Long::sum)));
-        return bytes;
     }
 
     private List<User> of(VolumeSpace volume) {

@@ -2,9 +2,12 @@ package io.ashlar.metadata.catalog.query;
 
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.catalog.rules.SpaceTotal;
 import io.ashlar.metadata.catalog.rules.StorageQuotaRule;
 import io.ashlar.metadata.catalog.rules.VolumeSpace;
+import io.ashlar.metadata.catalog.space.DeviceRoom;
+import io.ashlar.metadata.catalog.space.SpaceUsers;
 import io.ashlar.metadata.model.ClassUsage;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceRow;
@@ -16,6 +19,7 @@ import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +28,9 @@ import java.util.stream.Stream;
 
 /** Adds up the space by device class and by prefix. */
 final class UsageTotals {
+
+    /** The most devices of a class whose users are named. Finding them reads all their mirrors. */
+    private static final int MAX_SHORTAGES = 3;
 
     private final List<TokenRow> tokens;
     private final Map<String, SpaceTotal> prefixes = new HashMap<>();
@@ -96,9 +103,24 @@ final class UsageTotals {
                                                     space.usedBytes(), space.freeBytes()))
                                     .reduce((a, b) ->
                                             new ClassUsage.Bytes(
-                                                    a.used() + b.used(), a.free() + b.free()))));
+                                                    a.used() + b.used(), a.free() + b.free())),
+                            shortages(tables, leader, ids)));
         });
         return totals;
+    }
+
+    private static List<String> shortages(
+            TablesView tables, LeaderView leader, List<DeviceId> ids) {
+        return DeviceRoom.all(leader).stream()
+                .filter(device ->
+                        (SpaceRule.exhausted(device.space()) || device.isFileSystemFull())
+                                && ids.contains(device.id()))
+                .sorted(
+                        Comparator.comparingLong(DeviceRoom::freeBytes)
+                                .thenComparing(DeviceRoom::id))
+                .limit(MAX_SHORTAGES)
+                .map(new SpaceUsers(tables, leader)::shortage)
+                .toList();
     }
 
     /** Returns the totals of the added volumes, sorted by prefix. */

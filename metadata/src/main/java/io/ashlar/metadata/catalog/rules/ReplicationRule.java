@@ -83,6 +83,19 @@ public final class ReplicationRule {
                 : next;
     }
 
+    /** Returns the earlier points of a replica that may be deleted for space, oldest first. */
+    public static List<ReplicationPoint> expendablePoints(TablesView tables, ReplicationRow row) {
+        HoldRule holds = HoldRule.withoutClock(tables);
+        List<ReplicationPoint> points = row.state().points();
+        return points.stream()
+                .limit(Math.max(0, points.size() - 1))
+                .filter(point -> point.kind() != ReplicationPoint.Kind.DIVERGED)
+                .filter(point ->
+                        snapshots(tables, row, point).stream()
+                                .noneMatch(holds::neededBeyondReplication))
+                .toList();
+    }
+
     /** Returns those of a point's snapshots that exist. */
     public static List<SnapshotRow> snapshots(
             TablesView tables, ReplicationRow row, ReplicationPoint point) {

@@ -16,8 +16,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 
 /**
  * Finds the space of volumes. Lists, metrics and quotas all get their figures here. An extent
@@ -60,6 +62,15 @@ public final class SpaceAccounts {
                             (_, at) -> copies.merge(at.extent(), 1, Integer::sum));
         }
         return new SpaceAccounts(tables, reports, Optional.of(copies));
+    }
+
+    /** Counts one mirror of each of these extents. */
+    public static SpaceAccounts ofExtents(
+            TablesView tables, Map<ServerId, ServerReport> reports, Set<ExtentId> extents) {
+        return new SpaceAccounts(
+                tables,
+                reports,
+                Optional.of(extents.stream().collect(Collectors.toMap(id -> id, _ -> 1))));
     }
 
     /** Returns the space of a volume, which must exist. */

@@ -21,6 +21,11 @@ final class EventVisibility {
         if (!row.volume().startsWith(token.prefix())) {
             return Optional.empty();
         }
+        int users = row.text().indexOf(NewsRow.SPACE_USERS);
+        return byKind(users < 0 ? row : withText(row, row.text().substring(0, users)), token);
+    }
+
+    private static Optional<NewsRow> byKind(NewsRow row, TokenRow token) {
         return switch (row.kind()) {
             case VOLUME_CREATED, VOLUME_GROWN, VOLUME_DELETED, VOLUME_TAKEN_OVER, WRITES_LOST ->
                     Optional.of(row);
@@ -43,15 +48,18 @@ final class EventVisibility {
     }
 
     private static Optional<NewsRow> withoutText(NewsRow row) {
-        return Optional.of(
-                new NewsRow(
-                        row.number(),
-                        row.atMillis(),
-                        row.kind(),
-                        row.volume(),
-                        row.server(),
-                        row.other(),
-                        row.count(),
-                        HIDDEN));
+        return Optional.of(withText(row, HIDDEN));
+    }
+
+    private static NewsRow withText(NewsRow row, String text) {
+        return new NewsRow(
+                row.number(),
+                row.atMillis(),
+                row.kind(),
+                row.volume(),
+                row.server(),
+                row.other(),
+                row.count(),
+                text);
     }
 }

@@ -21,6 +21,7 @@ public final class SpaceAdmission {
     private final CopyAdmission copies;
     private volatile long availableBytes;
     private volatile long withMarginBytes;
+    private volatile boolean fileSystemFull;
 
     public SpaceAdmission(Device device, SpacePolicy policy) {
         this.policy = policy;
@@ -30,6 +31,7 @@ public final class SpaceAdmission {
 
     /** Makes the current free space visible to other threads. */
     public void publish() {
+        fileSystemFull = policy.isFileSystemFull();
         long withMargin = policy.withMarginBytes();
         withMarginBytes = withMargin;
         availableBytes = Math.max(0, withMargin - policy.marginBytes());
@@ -38,6 +40,11 @@ public final class SpaceAdmission {
     /** Returns the device's free space, including what is reserved. Thread-safe. */
     public long availableBytes() {
         return availableBytes;
+    }
+
+    /** Returns whether a full file system limits the free space. Thread-safe. */
+    public boolean isFileSystemFull() {
+        return fileSystemFull;
     }
 
     /** Returns the free space that one mirror may use. Thread-safe. */

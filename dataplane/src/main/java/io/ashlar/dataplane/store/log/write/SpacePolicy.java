@@ -128,6 +128,11 @@ public final class SpacePolicy {
         hasHeadroom = log.keepHeadroom(headroomBytes(segments));
     }
 
+    /** Returns whether the file system refuses space that is within the device's capacity. */
+    boolean isFileSystemFull() {
+        return !hasHeadroom || segments.count() < segments.planned();
+    }
+
     /** Returns the size of the reserve of {@link #keepHeadroom}. */
     public static long headroomBytes(Segments segments) {
         return Math.min(margin(segments) + segments.start(CLEANER_SEGMENTS + 1), LARGEST_HEADROOM);
