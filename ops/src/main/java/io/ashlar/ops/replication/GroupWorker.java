@@ -16,6 +16,7 @@ import io.ashlar.metadata.model.replication.ReplicationState;
 import io.ashlar.metadata.model.replication.ReplicationStatus;
 import io.ashlar.metadata.model.replication.ReplicationView;
 import io.ashlar.ops.action.MetadataRequests;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -52,6 +53,9 @@ final class GroupWorker {
     private Optional<PointCopy> copy = Optional.empty();
 
     private long copyStep;
+
+    /** Whether an incomplete copy was discarded, and no copy has begun since. */
+    private boolean discarded;
 
     GroupWorker(
             String name,
@@ -235,6 +239,16 @@ final class GroupWorker {
                 if (transfer.overMixed() && state.pending().isEmpty()) {
                     return store(state.taking(ReplicationPoint.Kind.TEMPORARY, now));
                 }
+                if (transfer.overMixed()
+                        && transfer.cursor().isEmpty()
+                        && !discarded
+                        && incomplete().discard()) {
+                    // Beginning again deletes the snapshot, and fences a discard that is delayed.
+                    store(state.abandoned());
+                    discarded = true;
+                    return Next.NOW;
+                }
+                discarded = false;
                 copy = Optional.of(prepare(transfer));
             }
             Optional<PointCopy.Progress> progress =
@@ -271,6 +285,20 @@ final class GroupWorker {
                                     new PointTransfer.Cursor(row.volumes().size(), 0, 0, 0),
                                     List.of()));
             return store(state.writing(next.cursor(), next.reserved()));
+        }
+
+        /** An override may have lost the common point, which is then newer than the newest. */
+        private IncompleteCopy incomplete() {
+            Optional<PointMarks> complete =
+                    Stream.concat(
+                                    state
+                                            .newest()
+                                            .map(point -> groups.marks(group, point))
+                                            .stream(),
+                                    state.base().map(CommonPoint::local).stream())
+                            .max(Comparator.comparingLong(PointMarks::point));
+            return new IncompleteCopy(
+                    group.view(), side(state.pending().orElseThrow(), complete), data);
         }
 
         private PointCopy prepare(PointTransfer transfer) {

@@ -17,6 +17,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.time.Duration;
@@ -41,6 +42,7 @@ final class HttpRemote implements RemoteCluster, AutoCloseable {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration DATA_TIMEOUT = Duration.ofSeconds(90);
     private static final int MAX_ANSWER_BYTES = 4 << 20;
+    private static final int MAX_ATTEMPTS = 3;
     private static final JsonMapper JSON =
             JsonMapper.builder()
                     .addModule(new Jdk8Module())
@@ -117,7 +119,7 @@ final class HttpRemote implements RemoteCluster, AutoCloseable {
         };
     }
 
-    /** Tries each API instance once. Every request can be repeated. */
+    /** Tries each API instance. Every request can be repeated. */
     private byte[] send(String path, Optional<Record> body, Duration timeout) {
         List<String> failures = new ArrayList<>();
         int first = preferred;
@@ -125,7 +127,8 @@ final class HttpRemote implements RemoteCluster, AutoCloseable {
             int index = (first + i) % settings.urls().size();
             String url = settings.urls().get(index);
             try {
-                HttpResponse<byte[]> response = exchange(URI.create(url + path), body, timeout);
+                HttpResponse<byte[]> response =
+                        exchangeDespiteResets(URI.create(url + path), body, timeout);
                 if (response.statusCode() == 200) {
                     preferred = index;
                     return response.body();
@@ -151,6 +154,22 @@ final class HttpRemote implements RemoteCluster, AutoCloseable {
         throw new StorageException(
                 ErrorCode.UNAVAILABLE,
                 "remote '%s' does not answer (%s)".formatted(name, String.join("; ", failures)));
+    }
+
+    /** Repeats a request whose connection was closed, as by a proxy that reloads. */
+    private HttpResponse<byte[]> exchangeDespiteResets(
+            URI uri, Optional<Record> body, Duration timeout) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return exchange(uri, body, timeout);
+            } catch (IOException e) {
+                if (attempt == MAX_ATTEMPTS
+                        || e instanceof ConnectException
+                        || e instanceof HttpTimeoutException) {
+                    throw e;
+                }
+            }
+        }
     }
 
     private HttpResponse<byte[]> exchange(URI uri, Optional<Record> body, Duration timeout)
@@ -183,8 +202,8 @@ final class HttpRemote implements RemoteCluster, AutoCloseable {
                         e);
             }
             throw e.getCause() instanceof IOException cause ? cause : new IOException(e);
-        } catch (TimeoutException e) {
-            throw new IOException("no answer within " + timeout.toSeconds() + " s", e);
+        } catch (TimeoutException _) {
+            throw new HttpTimeoutException("no answer within " + timeout.toSeconds() + " s");
         } catch (InterruptedException e) {
             throw interrupted(e);
         } finally {

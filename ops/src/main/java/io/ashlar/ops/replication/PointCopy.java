@@ -1,6 +1,8 @@
 package io.ashlar.ops.replication;
 
 import io.ashlar.common.block.Blocks;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.replication.ExtentReservation;
@@ -8,6 +10,8 @@ import io.ashlar.metadata.model.replication.PointMarks;
 import io.ashlar.metadata.model.replication.PointTransfer;
 import io.ashlar.ops.backup.ExtentBytes;
 import io.ashlar.ops.backup.SnapshotCopy;
+import io.ashlar.ops.backup.StoredBytes;
+import io.ashlar.ops.backup.StoredEstimate;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,7 +20,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 /**
  * Copies a point to a replica's volumes. It copies the union of what the source and the replica
@@ -30,7 +37,7 @@ final class PointCopy {
      */
     private static final long ESTIMATED_UNDO_BYTES = 64 << 20;
 
-    private static final long MAX_ZERO_BYTES = 1 << 30;
+    static final long MAX_ZERO_BYTES = 1 << 30;
 
     /** The most ranges that are kept from counting for copying. Others are listed again. */
     private static final int MAX_CACHED_RANGES = 32_768;
@@ -56,6 +63,20 @@ final class PointCopy {
             return list(volume, Optional.empty(), from);
         }
 
+        /** Returns what data of this point will take at the replica, which may compress it. */
+        ExtentBytes stored(int volume, StoredEstimate estimate) {
+            return estimate.stored(
+                    Math.min(PointReader.MAX_RANGES, PointReader.MAX_BYTES / Blocks.SIZE),
+                    offsets ->
+                            readers.apply(volume)
+                                    .read(
+                                            offsets.stream()
+                                                    .map(offset ->
+                                                            new ChangedRange(
+                                                                    offset, Blocks.SIZE, true))
+                                                    .toList()));
+        }
+
         private ChangeList list(int volume, Optional<String> mark, long from) {
             long size = marks.sizes().get(volume);
             return from >= size
@@ -75,6 +96,9 @@ final class PointCopy {
     private final List<VolumeRow> volumes;
     private final ReplicaVolumes data;
     private final Map<Place, ChangeList> cached = new HashMap<>();
+
+    /** The read that has ended the copy. The pieces before it still count. */
+    private volatile Optional<StorageException> failedRead = Optional.empty();
 
     /**
      * {@code local} shows the replica's content, unless that is empty. {@code lost} has each
@@ -106,16 +130,17 @@ final class PointCopy {
     }
 
     /**
-     * Counts the data, and the space for writing it and for going back to {@code newest}. Returns
-     * empty if nothing differs.
+     * Counts the data, and the space for writing it or for going back to {@code newest}, whichever
+     * is more: an incomplete copy is discarded before it is undone. Returns empty if nothing
+     * differs.
      */
     Optional<Progress> plan(Optional<Side> newest) {
         List<ExtentReservation> reserved = new ArrayList<>();
         long total = 0;
         long ranges = 0;
         for (int volume = 0; volume < volumes.size(); volume++) {
-            ExtentBytes written = new ExtentBytes(volumes.get(volume));
-            ExtentBytes undone = new ExtentBytes(volumes.get(volume));
+            StoredEstimate written = new StoredEstimate(volumes.get(volume));
+            StoredEstimate undone = new StoredEstimate(volumes.get(volume));
             long offset = 0;
             while (offset != ChangeList.END) {
                 Place at = new Place(volume, offset);
@@ -128,8 +153,15 @@ final class PointCopy {
                 newest.ifPresent(point -> addUndo(point, at, list, undone));
                 offset = list.next();
             }
-            total += written.total();
-            List<Long> needed = written.combine(undone, Long::sum).toList();
+            total += written.plain().total();
+            List<Long> needed =
+                    source.stored(volume, written)
+                            .combine(
+                                    newest.isPresent()
+                                            ? newest.get().stored(volume, undone)
+                                            : undone.plain(),
+                                    Math::max)
+                            .toList();
             for (int i = 0; i < needed.size(); i++) {
                 if (needed.get(i) > 0) {
                     reserved.add(
@@ -145,15 +177,19 @@ final class PointCopy {
                 : Optional.of(new Progress(new PointTransfer.Cursor(0, 0, 0, total), reserved));
     }
 
-    private static void addData(List<ChangedRange> ranges, ExtentBytes sum) {
+    private static void addData(List<ChangedRange> ranges, StoredEstimate sum) {
         ranges.stream()
                 .filter(ChangedRange::data)
                 .forEach(range -> sum.add(range.offset(), range.length()));
     }
 
-    private static void addUndo(Side newest, Place at, ChangeList list, ExtentBytes sum) {
+    private static void addUndo(Side newest, Place at, ChangeList list, StoredEstimate sum) {
         if (list.bytes() <= ESTIMATED_UNDO_BYTES) {
-            list.ranges().forEach(range -> sum.add(range.offset(), range.length()));
+            long size = newest.marks.sizes().get(at.volume);
+            list.ranges().stream()
+                    .filter(range -> range.offset() < size)
+                    .forEach(range ->
+                            sum.add(range.offset(), Math.min(range.end(), size) - range.offset()));
             return;
         }
         long offset = at.offset;
@@ -164,8 +200,14 @@ final class PointCopy {
         }
     }
 
-    /** Copies and flushes the next pieces, which all belong to one volume. */
+    /**
+     * Copies and flushes the next pieces, which all belong to one volume. If a read fails after
+     * some progress, the next call throws its failure.
+     */
     Progress advance(Progress before, long publication, int maxPieces) {
+        if (failedRead.isPresent()) {
+            throw failedRead.get();
+        }
         PointTransfer.Cursor cursor = before.cursor();
         Place at = new Place(cursor.volume(), cursor.offset());
         VolumeRow volume = volumes.get(at.volume);
@@ -175,13 +217,14 @@ final class PointCopy {
         while (!left.isEmpty() && pieces.size() < maxPieces) {
             pieces.add(takePiece(left));
         }
+        StoredBytes stored = StoredBytes.atMost(volume);
         if (!pieces.isEmpty()) {
             PointReader reader = source.readers().apply(at.volume);
             try (ReplicaVolumes.Writer writer = data.writer(volume.id(), publication)) {
-                data.runAll(
-                        pieces.stream()
-                                .<Runnable>map(piece -> () -> copy(piece, reader, writer))
-                                .toList());
+                List<List<ChangedRange>> missing =
+                        pieces.subList(copyAll(pieces, reader, writer, stored), pieces.size());
+                missing.reversed().forEach(piece -> piece.reversed().forEach(left::addFirst));
+                missing.clear();
                 writer.flush();
             }
         }
@@ -190,16 +233,20 @@ final class PointCopy {
         if (!left.isEmpty()) {
             cached.put(new Place(at.volume, next), new ChangeList(List.copyOf(left), list.next()));
         }
-        ExtentBytes written = new ExtentBytes(volume);
-        pieces.forEach(piece -> addData(piece, written));
+        long written =
+                pieces.stream()
+                        .flatMap(List::stream)
+                        .filter(ChangedRange::data)
+                        .mapToLong(ChangedRange::length)
+                        .sum();
         boolean ended = next == ChangeList.END;
         return new Progress(
                 new PointTransfer.Cursor(
                         ended ? at.volume + 1 : at.volume,
                         ended ? 0 : next,
-                        cursor.doneBytes() + written.total(),
+                        cursor.doneBytes() + written,
                         cursor.totalBytes()),
-                less(before.reserved(), volume, written.toList()));
+                less(before.reserved(), volume, stored.bytes().toList()));
     }
 
     private static List<ExtentReservation> less(
@@ -239,10 +286,48 @@ final class PointCopy {
         return piece;
     }
 
-    private static void copy(
-            List<ChangedRange> piece, PointReader reader, ReplicaVolumes.Writer writer) {
+    /** Returns how many pieces, from the first on, were written. */
+    private int copyAll(
+            List<List<ChangedRange>> pieces,
+            PointReader reader,
+            ReplicaVolumes.Writer writer,
+            StoredBytes stored) {
+        Set<Integer> written = ConcurrentHashMap.newKeySet();
+        data.runAll(
+                IntStream.range(0, pieces.size())
+                        .<Runnable>mapToObj(i ->
+                                () ->
+                                        read(pieces.get(i), reader)
+                                                .ifPresent(bytes -> {
+                                                    write(pieces.get(i), bytes, writer);
+                                                    write(pieces.get(i), bytes, stored);
+                                                    written.add(i);
+                                                }))
+                        .toList());
+        if (!written.contains(0)) {
+            throw failedRead.orElseThrow();
+        }
+        return (int) IntStream.range(0, pieces.size()).takeWhile(written::contains).count();
+    }
+
+    /** Returns empty once the source has not answered. */
+    private Optional<byte[]> read(List<ChangedRange> piece, PointReader reader) {
+        if (failedRead.isPresent()) {
+            return Optional.empty();
+        }
         List<ChangedRange> wanted = piece.stream().filter(ChangedRange::data).toList();
-        byte[] bytes = wanted.isEmpty() ? new byte[0] : reader.read(wanted);
+        try {
+            return Optional.of(wanted.isEmpty() ? new byte[0] : reader.read(wanted));
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.UNAVAILABLE) {
+                throw e;
+            }
+            failedRead = Optional.of(e);
+            return Optional.empty();
+        }
+    }
+
+    private static void write(List<ChangedRange> piece, byte[] bytes, SnapshotCopy.Target writer) {
         int from = 0;
         for (ChangedRange range : piece) {
             if (range.data()) {

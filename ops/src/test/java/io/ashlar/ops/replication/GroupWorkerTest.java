@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.Blocks;
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
@@ -16,7 +17,10 @@ import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.replication.GroupRole;
 import io.ashlar.metadata.model.replication.PeerCall;
+import io.ashlar.metadata.model.replication.PointMarks;
+import io.ashlar.metadata.model.replication.PointTransfer;
 import io.ashlar.metadata.model.replication.ReplicationPoint;
+import io.ashlar.metadata.model.replication.ReplicationState;
 import io.ashlar.metadata.model.replication.RoleChange;
 import io.ashlar.metadata.table.MemoryTables;
 import java.util.List;
@@ -38,7 +42,7 @@ class GroupWorkerTest {
         primary.offer();
     }
 
-    private static void cycle(ModelSite site, ModelSite source) {
+    static void cycle(ModelSite site, ModelSite source) {
         GroupWorker worker =
                 new GroupWorker(ModelSite.GROUP, site.runner, site, source.served(), site, 8);
         for (int steps = 0; worker.step() != GroupWorker.Next.AFTER_PERIOD; steps++) {
@@ -50,7 +54,7 @@ class GroupWorkerTest {
         }
     }
 
-    private static void write(ModelSite site, int value, int... blocks) {
+    static void write(ModelSite site, int value, int... blocks) {
         for (int block : blocks) {
             site.disks().getFirst().write(ModelSite.CLIENT, (long) block * Blocks.SIZE, value);
         }
@@ -62,11 +66,11 @@ class GroupWorkerTest {
         cycle(replica, primary);
     }
 
-    private static void assertNames(String cause, String message) {
+    static void assertNames(String cause, String message) {
         assertTrue(message.contains(cause), message);
     }
 
-    private static void assertRefused(String cause, Executable action) {
+    static void assertRefused(String cause, Executable action) {
         assertNames(
                 cause, String.valueOf(assertThrows(StorageException.class, action).getMessage()));
     }
@@ -238,5 +242,105 @@ class GroupWorkerTest {
         assertEquals(
                 Optional.empty(),
                 ReplicationRule.groupOf(imported, data).orElseThrow().state().base());
+    }
+
+    @Test
+    void thePiecesBeforeAFailedReadCountAsProgress() {
+        replicate();
+        long size = 4L * PointReader.MAX_BYTES;
+        PointReader failsHalfway =
+                new PointReader() {
+                    @Override
+                    public ChangeList changes(Optional<String> since, long from) {
+                        return new ChangeList(
+                                List.of(new ChangedRange(from, size - from, true)), ChangeList.END);
+                    }
+
+                    @Override
+                    public byte[] read(List<ChangedRange> ranges) {
+                        if (ranges.getFirst().offset() == MAX_BYTES) {
+                            throw new StorageException(ErrorCode.UNAVAILABLE, "no answer");
+                        }
+                        return new byte[MAX_BYTES];
+                    }
+                };
+        ModelSite.Disk disk = replica.disks().getFirst();
+        PointCopy copy =
+                new PointCopy(
+                        new PointCopy.Side(
+                                _ -> failsHalfway,
+                                new PointMarks(1, 1, List.of("mark"), List.of(size)),
+                                Optional.empty()),
+                        Optional.empty(),
+                        List.of(ChangeList.NONE),
+                        List.of(disk.row().grown(size, List.of())),
+                        replica);
+
+        PointCopy.Progress progress =
+                copy.advance(copy.plan(Optional.empty()).orElseThrow(), disk.published(), 8);
+
+        assertEquals(new PointTransfer.Cursor(0, size / 4, size / 4, size), progress.cursor());
+        assertRefused("no answer", () -> copy.advance(progress, disk.published(), 8));
+    }
+
+    private static void change(ModelSite site, RoleChange change) {
+        site.accept(new Command.ChangeRole(ModelSite.GROUP, change));
+    }
+
+    private void demote() {
+        change(primary, RoleChange.DEMOTE);
+        cycle(replica, primary);
+    }
+
+    private static void call(
+            ModelSite from, ModelSite to, GroupRole role, PeerCall.Action action, long point) {
+        to.served()
+                .call(
+                        ModelSite.GROUP,
+                        new PeerCall(
+                                to.group().id(),
+                                from.served().groups().cluster(),
+                                role,
+                                -1,
+                                action,
+                                point));
+    }
+
+    @Test
+    void aHandoverEndsAlthoughBothSidesLosePower() {
+        replicate();
+        demote();
+        change(replica, RoleChange.PROMOTE);
+        call(
+                replica,
+                primary,
+                GroupRole.PROMOTING,
+                PeerCall.Action.HAND_OVER,
+                primary.state().pending().orElseThrow().id());
+        for (ModelSite site : List.of(primary, replica)) {
+            ModelSite.Disk disk = site.disks().getFirst();
+            disk.cutPower();
+            site.writer(disk.row().id(), disk.published()).flush();
+        }
+        assertRefused("neither cluster", () -> cycle(primary, replica));
+        assertEquals(ReplicationState.Content.MIXED, primary.state().content());
+
+        cycle(replica, primary);
+
+        assertEquals(GroupRole.PRIMARY, replica.state().role());
+        assertEquals(primary.content(), replica.content());
+    }
+
+    @Test
+    void aLateCallOfAFormerPrimaryIsNoSplitBrain() {
+        replicate();
+        demote();
+        change(replica, RoleChange.PROMOTE);
+        cycle(replica, primary);
+
+        call(primary, replica, GroupRole.PRIMARY, PeerCall.Action.STATUS, 0);
+
+        assertEquals(GroupRole.PRIMARY, replica.state().role());
+        assertFalse(replica.group().isSplit());
     }
 }

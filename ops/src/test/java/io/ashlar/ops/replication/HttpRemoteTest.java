@@ -22,6 +22,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -134,5 +135,28 @@ class HttpRemoteTest {
             }
         }
         assertEquals(100 << 20, (double) received, 1 << 20);
+    }
+
+    @Test
+    void aRequestIsRepeatedIfItsConnectionIsClosed() {
+        AtomicInteger resets = new AtomicInteger(2);
+        byte[] data = new byte[4096];
+        server.createContext(
+                "/v1/replications",
+                exchange -> {
+                    if (resets.getAndDecrement() > 0) {
+                        throw new IOException("closes the connection");
+                    }
+                    try (exchange) {
+                        exchange.sendResponseHeaders(200, 0);
+                        exchange.getResponseBody().write(PeerMessages.encode(data));
+                    }
+                });
+        PointReader reader = remote.reader("shop", new UUID(1, 1), 1, 0);
+        List<ChangedRange> ranges = List.of(new ChangedRange(0, data.length, true));
+
+        assertArrayEquals(data, reader.read(ranges));
+        resets.set(Integer.MAX_VALUE);
+        assertFails("does not answer", () -> reader.read(ranges));
     }
 }

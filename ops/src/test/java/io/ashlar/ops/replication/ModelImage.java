@@ -3,6 +3,7 @@ package io.ashlar.ops.replication;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.block.Blocks;
+import io.ashlar.metadata.model.MirrorSpace;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,5 +66,23 @@ final class ModelImage {
             bytes.putInt(i * Blocks.SIZE, values[(int) (ranges.get(i).offset() / Blocks.SIZE)]);
         }
         return bytes.array();
+    }
+
+    /** Returns a span for each version of a block in these images, which are ordered by age. */
+    static List<MirrorSpace.Span> spans(List<ModelImage> images) {
+        List<MirrorSpace.Span> spans = new ArrayList<>();
+        for (int block = 0; block < MAX_BLOCKS; block++) {
+            int first = 0;
+            for (int i = 0; i < images.size(); i++) {
+                if (i + 1 == images.size()
+                        || images.get(i + 1).seqs[block] != images.get(i).seqs[block]) {
+                    if (images.get(i).values[block] != 0) {
+                        spans.add(new MirrorSpace.Span(first, i, Blocks.SIZE));
+                    }
+                    first = i + 1;
+                }
+            }
+        }
+        return spans;
     }
 }

@@ -23,6 +23,7 @@ import io.ashlar.metadata.model.DeviceChecks;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.OverrideRecord;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.ServerLoad;
@@ -30,6 +31,7 @@ import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.SpaceLimits;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.replication.RemoteRow;
@@ -72,7 +74,7 @@ final class ModelSite implements MetadataRequests, ReplicaVolumes {
 
     final Catalog catalog;
     long runner;
-    private boolean full;
+    private long free;
 
     /** Runs after each command that the site has accepted. */
     Runnable afterCommand = () -> {};
@@ -118,13 +120,26 @@ final class ModelSite implements MetadataRequests, ReplicaVolumes {
     }
 
     void setFull(boolean now) {
-        full = now;
+        free = now ? 0 : 1L << 40;
         report();
+    }
+
+    /**
+     * Reports the sizes of the mirrors, on a device that leaves transfers room for this many blocks
+     * in all. Returns how many are stored.
+     */
+    long reportSpace(int blocks) {
+        List<MirrorSpace> mirrors = disks().stream().map(Disk::space).toList();
+        long stored = mirrors.stream().mapToLong(MirrorSpace::bytes).sum();
+        free = new SpaceLimits(1L << 40).startBytes() + (long) blocks * Blocks.SIZE - stored;
+        report();
+        catalog.ask(new Query.ReportSizes(SERVER.server(), 1, 0, mirrors, List.of(DEVICE)));
+        return stored / Blocks.SIZE;
     }
 
     /** Sends a heartbeat. */
     void report() {
-        long free = full ? 0 : 1L << 40;
+
         catalog.ask(
                 new Query.Heartbeat(
                         SERVER.server(),
@@ -404,6 +419,21 @@ final class ModelSite implements MetadataRequests, ReplicaVolumes {
                 write(published(), at, 0);
             }
             flush();
+        }
+
+        private MirrorSpace space() {
+            List<SnapshotId> ids =
+                    snapshots().stream()
+                            .filter(each -> each.volume().equals(id) && each.taken())
+                            .map(SnapshotRow::id)
+                            .toList();
+            return new MirrorSpace(
+                    extent().mirrors().getFirst(),
+                    true,
+                    ids,
+                    ModelImage.spans(
+                            Stream.concat(ids.stream().map(ModelSite.this::image), Stream.of(live))
+                                    .toList()));
         }
 
         long published() {

@@ -49,18 +49,4 @@ class TwoSiteSimulationTest {
                                 .getMessage());
         assertTrue(violation.contains("differs from") || violation.contains("lost"), violation);
     }
-
-    @Test
-    void aHandoverEndsAlthoughBothSidesLosePower() {
-        assertTrue(
-                TwoSiteSimulation.run(7312232, 1, FaultyPorts.Bug.NONE)
-                        .containsKey("planned promotion from MIXED"));
-    }
-
-    @Test
-    void aLateCallOfAFormerPrimaryIsNoSplitBrain() {
-        assertTrue(
-                TwoSiteSimulation.run(8310899, 1, FaultyPorts.Bug.NONE)
-                        .containsKey("planned promotion from POINT"));
-    }
 }

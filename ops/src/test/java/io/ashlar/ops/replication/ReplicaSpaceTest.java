@@ -1,0 +1,84 @@
+package io.ashlar.ops.replication;
+
+import static io.ashlar.ops.replication.GroupWorkerTest.write;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.replication.GroupRole;
+import io.ashlar.metadata.model.replication.RoleChange;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
+
+/** Transfers to a simulated replica whose device has room for only a few blocks. */
+class ReplicaSpaceTest {
+    private long millis = 1_800_000_000_000L;
+    private final ModelSite primary = new ModelSite(1, () -> millis);
+    private final ModelSite replica = new ModelSite(2, () -> millis);
+    private int capacity = 8;
+
+    ReplicaSpaceTest() {
+        primary.offer();
+        write(primary, 1, 0, 1, 2, 3, 4, 5);
+        replica.discover(primary.served());
+    }
+
+    /** Runs the replica's runner, and returns whether it reaches the goal. */
+    private boolean reaches(BooleanSupplier goal) {
+        GroupWorker worker =
+                new GroupWorker(
+                        ModelSite.GROUP, replica.runner, replica, primary.served(), replica, 1);
+        for (int steps = 0; steps < 100 && !goal.getAsBoolean(); steps++) {
+            millis += 1000;
+            assertTrue(replica.reportSpace(capacity) <= capacity, "the device is overfull");
+            try {
+                worker.step();
+            } catch (StorageException e) {
+                assertNotEquals(ErrorCode.CORRUPT, e.code());
+            }
+            for (ModelSite site : List.of(primary, replica)) {
+                site.takeSnapshots();
+                site.disks().forEach(disk -> disk.release(true));
+            }
+        }
+        return goal.getAsBoolean();
+    }
+
+    private boolean catchesUp() {
+        return reaches(
+                () -> replica.state().isAtBase() && replica.content().equals(primary.content()));
+    }
+
+    @Test
+    void aFirstTransferEndsAfterAPowerCut() {
+        assertTrue(reaches(() -> replica.content().getFirst().get(4) == 1));
+        replica.disks().getFirst().cutPower();
+
+        assertTrue(catchesUp());
+    }
+
+    @Test
+    void changesNeedTheirSpaceOnlyOnce() {
+        assertTrue(catchesUp());
+        write(primary, 2, 0, 1);
+
+        assertTrue(catchesUp());
+    }
+
+    @Test
+    void aForcedPromotionUndoesATransferInTheSameSpace() {
+        assertTrue(catchesUp());
+        List<List<Integer>> point = replica.content();
+        write(primary, 2, 0, 1);
+        assertTrue(reaches(() -> replica.content().equals(primary.content())));
+
+        replica.accept(new Command.ChangeRole(ModelSite.GROUP, RoleChange.FORCE_PROMOTE));
+
+        assertTrue(reaches(() -> replica.state().role() == GroupRole.PRIMARY));
+        assertEquals(point, replica.content());
+    }
+}
