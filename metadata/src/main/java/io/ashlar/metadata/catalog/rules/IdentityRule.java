@@ -40,8 +40,7 @@ public final class IdentityRule {
      * be another tenant's.
      */
     public static Optional<String> obstacle(TablesView tables, IdentityRow wanted) {
-        Optional<VolumeRow> volume =
-                tables.volumes().get(wanted.volume()).filter(row -> !row.deleted());
+        Optional<VolumeRow> volume = tables.volumes().get(wanted.volume()).filter(VolumeRow::live);
         DiskIdentity identity = wanted.identity();
         if (volume.isEmpty()) {
             return Optional.of("the volume was deleted");
@@ -54,7 +53,7 @@ public final class IdentityRule {
             return Optional.of("a future volume of this cluster will have that NVMe UUID");
         }
         return holder(tables, identity)
-                .filter(row -> !row.deleted())
+                .filter(VolumeRow::live)
                 .map(_ -> "another volume of this cluster has that NVMe UUID");
     }
 }
