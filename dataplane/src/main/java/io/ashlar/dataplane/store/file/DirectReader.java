@@ -5,7 +5,6 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
@@ -14,10 +13,14 @@ import java.nio.file.Path;
  */
 final class DirectReader implements ByteSource, AutoCloseable {
 
-    private static final int PIECE = 256 << 10;
+    private static final int MIN_PIECE = 256 << 10;
 
     private final NativeFile file;
     private final int unit;
+
+    /** The most bytes of one read, a multiple of the unit. */
+    private final int piece;
+
     private final Arena arena = Arena.ofShared(); // used by different threads
     private final MemorySegment buffer;
 
@@ -27,9 +30,21 @@ final class DirectReader implements ByteSource, AutoCloseable {
      * @throws IOException if the file system does not support direct I/O
      */
     DirectReader(Path path) throws IOException {
-        this.unit = Math.toIntExact(Files.getFileStore(path).getBlockSize());
-        this.file = NativeFile.openDirect(path);
-        this.buffer = arena.allocate(PIECE + unit, unit);
+        this(NativeFile.openDirect(path));
+    }
+
+    private DirectReader(NativeFile file) {
+        this(file, file.directAlignment());
+    }
+
+    /**
+     * Takes ownership of a file whose direct reads need this alignment. ZFS may ask for many MiB.
+     */
+    DirectReader(NativeFile file, int alignment) {
+        this.file = file;
+        this.unit = Math.ceilDiv(alignment, NativeFile.PAGE) * NativeFile.PAGE;
+        this.piece = Math.ceilDiv(MIN_PIECE, unit) * unit;
+        this.buffer = arena.allocate(piece, NativeFile.PAGE);
     }
 
     @Override
@@ -41,7 +56,7 @@ final class DirectReader implements ByteSource, AutoCloseable {
         while (target.hasRemaining()) {
             long from = (at + total) / unit * unit;
             int skip = (int) (at + total - from);
-            int wanted = Math.min(PIECE, skip + target.remaining());
+            int wanted = Math.min(piece, skip + target.remaining());
             long asked = Math.ceilDiv(wanted, unit) * (long) unit;
             int n = Math.min(file.read(buffer.asSlice(0, asked), from), wanted) - skip;
             if (n <= 0) {

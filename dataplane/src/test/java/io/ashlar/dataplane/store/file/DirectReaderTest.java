@@ -15,6 +15,8 @@ import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that direct reads reach the disk even when the data is cached. */
 class DirectReaderTest {
@@ -43,10 +45,13 @@ class DirectReaderTest {
         }
     }
 
-    @Test
-    void readsAnyBytesFromAnyPlace() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {512, 4096, 192 << 10, 512 << 10, 1 << 20, 16 << 20})
+    void readsAnyBytesFromAnyPlace(int alignment) throws IOException {
         Random random = new Random(2);
-        try (DirectReader reader = open(written())) {
+        Path file = written();
+        open(file).close();
+        try (DirectReader reader = new DirectReader(NativeFile.openDirect(file), alignment)) {
             for (int i = 0; i < 200; i++) {
                 int at = random.nextInt(SIZE);
                 int length = 1 + random.nextInt(i % 10 == 0 ? SIZE : 9000);
