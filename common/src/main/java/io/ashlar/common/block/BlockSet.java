@@ -1,108 +1,119 @@
 package io.ashlar.common.block;
 
+import io.ashlar.common.api.Internal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongBinaryOperator;
 import java.util.function.ObjIntConsumer;
 
 /**
  * A mutable, sparse set of blocks of one extent. Blocks are grouped into pages of {@link
- * Blocks#PER_PAGE}, and the set keeps a bitmap for each page that is not empty. Not thread-safe.
+ * Blocks#PER_PAGE}, and the set keeps a bitmap only for a page that is neither empty nor full. All
+ * blocks of 16 GiB take 24 KiB, and the worst case 540 KiB. Not thread-safe.
  */
 public final class BlockSet {
 
-    private static final int WORDS = Blocks.PER_PAGE / Long.SIZE;
+    private static final int WORDS = PageGroup.WORDS;
 
-    private final TreeMap<Integer, long[]> pages = new TreeMap<>();
+    private final TreeMap<Integer, PageGroup> groups = new TreeMap<>();
+    private long size;
+    private int pageCount;
 
     /** Creates an empty set. */
     public BlockSet() {}
 
     /** Creates an independent copy. */
     public BlockSet(BlockSet other) {
-        addAll(other);
+        other.groups.forEach((number, group) -> groups.put(number, group.copy()));
+        size = other.size;
+        pageCount = other.pageCount;
     }
 
     /** Adds every block of {@code range}. */
     public void add(BlockRange range) {
-        eachWord(
-                range,
-                (page, word, bits) ->
-                        pages.computeIfAbsent(page, p -> new long[WORDS])[word] |= bits);
+        eachPage(range, (mask, page) -> addPage(page, mask));
     }
 
     /** Adds the blocks of a page whose bits are set in {@code mask} (four words). */
     public void addPage(int page, long[] mask) {
-        long[] words = pages.computeIfAbsent(page, p -> new long[WORDS]);
-        for (int i = 0; i < WORDS; i++) {
-            words[i] |= mask[i];
-        }
-        dropIfEmpty(page, words);
+        combine(page, mask, (own, given) -> own | given);
     }
 
     /** Adds every block of {@code other}. */
     public void addAll(BlockSet other) {
-        other.pages.forEach(this::addPage);
+        other.forEachPage((mask, page) -> addPage(page, mask));
     }
 
     /** Removes every block of {@code range}. */
     public void remove(BlockRange range) {
-        if (pages.isEmpty()) {
-            return;
+        if (!isEmpty()) {
+            eachPage(range, (mask, page) -> removePage(page, mask));
         }
-        eachWord(
-                range,
-                (page, word, bits) -> {
-                    long[] words = pages.get(page);
-                    if (words != null) {
-                        words[word] &= ~bits;
-                        dropIfEmpty(page, words);
-                    }
-                });
     }
 
     /** Removes a page's blocks whose bits are set in {@code mask}. */
     public void removePage(int page, long[] mask) {
-        long[] words = pages.get(page);
-        if (words != null) {
-            for (int i = 0; i < WORDS; i++) {
-                words[i] &= ~mask[i];
-            }
-            dropIfEmpty(page, words);
-        }
+        combine(page, mask, (own, given) -> own & ~given);
     }
 
     /** Removes every block that {@code other} lacks. */
     public void retainAll(BlockSet other) {
-        pages.keySet().retainAll(other.pages.keySet());
-        for (int page : pages()) {
-            long[] words = Objects.requireNonNull(pages.get(page));
-            long[] kept = Objects.requireNonNull(other.pages.get(page));
-            for (int i = 0; i < WORDS; i++) {
-                words[i] &= kept[i];
-            }
-            dropIfEmpty(page, words);
+        for (int page = nextPage(0); page >= 0; page = nextPage(page + 1)) {
+            combine(page, other.mask(page), (own, given) -> own & given);
         }
     }
 
     /** Removes every block. */
     public void clear() {
-        pages.clear();
+        groups.clear();
+        size = 0;
+        pageCount = 0;
     }
 
-    private void dropIfEmpty(int page, long[] words) {
-        if ((words[0] | words[1] | words[2] | words[3]) == 0) {
-            pages.remove(page);
+    /** Applies an operation that either only adds blocks to a page or only removes them. */
+    private void combine(int page, long[] mask, LongBinaryOperator operation) {
+        long[] words = mask(page);
+        int before = 0;
+        int after = 0;
+        for (int i = 0; i < WORDS; i++) {
+            before += Long.bitCount(words[i]);
+            words[i] = operation.applyAsLong(words[i], mask[i]);
+            after += Long.bitCount(words[i]);
         }
+        if (before == after) {
+            return;
+        }
+        PageGroup group = groups.computeIfAbsent(groupOf(page), _ -> new PageGroup());
+        group.put(indexOf(page), words, after);
+        if (group.present() == 0) {
+            groups.remove(groupOf(page));
+        }
+        size += after - before;
+        pageCount += Integer.signum(after) - Integer.signum(before);
+    }
+
+    private static int groupOf(int page) {
+        return Math.floorDiv(page, PageGroup.PAGES);
+    }
+
+    private static int indexOf(int page) {
+        return Math.floorMod(page, PageGroup.PAGES);
     }
 
     /** Whether {@code block} is in the set. */
     public boolean contains(long block) {
-        long[] words = pages.get((int) (block / Blocks.PER_PAGE));
-        int bit = (int) (block % Blocks.PER_PAGE);
-        return words != null && (words[bit >>> 6] & (1L << bit)) != 0;
+        return (wordOf(block) & (1L << (block % Long.SIZE))) != 0;
+    }
+
+    private long wordOf(long block) {
+        int page = (int) (block / Blocks.PER_PAGE);
+        PageGroup group = groups.get(groupOf(page));
+        return group == null
+                ? 0
+                : group.word(indexOf(page), (int) (block % Blocks.PER_PAGE) / Long.SIZE);
     }
 
     /** Whether any block of {@code range} is in the set. */
@@ -118,20 +129,15 @@ public final class BlockSet {
         boolean in = contains(block);
         long at = block;
         while (at < end) {
-            int page = (int) (at / Blocks.PER_PAGE);
-            long[] words = pages.get(page);
-            if (words != null) {
-                long word = words[(int) (at % Blocks.PER_PAGE) >>> 6];
-                long other = (in ? ~word : word) >>> (at % Long.SIZE);
-                if (other != 0) {
-                    return Math.min(end, at + Long.numberOfTrailingZeros(other));
-                }
-                at = (at | (Long.SIZE - 1)) + 1;
-            } else if (in) {
-                return at;
-            } else {
-                Integer next = pages.higherKey(page);
-                at = next == null ? end : (long) next * Blocks.PER_PAGE;
+            long word = wordOf(at);
+            long other = (in ? ~word : word) >>> (at % Long.SIZE);
+            if (other != 0) {
+                return Math.min(end, at + Long.numberOfTrailingZeros(other));
+            }
+            at = (at | (Long.SIZE - 1)) + 1;
+            if (!in && at % Blocks.PER_PAGE == 0) {
+                int next = nextPage((int) (at / Blocks.PER_PAGE));
+                at = next < 0 ? end : (long) next * Blocks.PER_PAGE;
             }
         }
         return end;
@@ -139,29 +145,46 @@ public final class BlockSet {
 
     /** Whether the set is empty. */
     public boolean isEmpty() {
-        return pages.isEmpty();
+        return size == 0;
     }
 
     /** Returns the number of blocks. */
     public long size() {
-        long size = 0;
-        for (long[] words : pages.values()) {
-            for (long word : words) {
-                size += Long.bitCount(word);
-            }
-        }
         return size;
+    }
+
+    /** Returns the number of non-empty pages. */
+    @Internal
+    public int pageCount() {
+        return pageCount;
+    }
+
+    /** Returns the first non-empty page at or after {@code from}, or -1 if there is none. */
+    @Internal
+    public int nextPage(int from) {
+        PageGroup group = groups.get(groupOf(from));
+        long later = group == null ? 0 : group.present() >>> indexOf(from);
+        if (later != 0) {
+            return from + Long.numberOfTrailingZeros(later);
+        }
+        Map.Entry<Integer, PageGroup> next = groups.higherEntry(groupOf(from));
+        return next == null
+                ? -1
+                : next.getKey() * PageGroup.PAGES
+                        + Long.numberOfTrailingZeros(next.getValue().present());
     }
 
     /** Returns the indexes of the non-empty pages, in order. */
     public List<Integer> pages() {
-        return new ArrayList<>(pages.keySet());
+        List<Integer> pages = new ArrayList<>(pageCount);
+        forEachPage((_, page) -> pages.add(page));
+        return pages;
     }
 
     /** Returns a copy of a page's bitmap as four words, which are zero for an empty page. */
     public long[] mask(int page) {
-        long[] words = pages.get(page);
-        return words == null ? new long[WORDS] : words.clone();
+        PageGroup group = groups.get(groupOf(page));
+        return group == null ? new long[WORDS] : group.mask(indexOf(page));
     }
 
     /**
@@ -169,7 +192,12 @@ public final class BlockSet {
      * order.
      */
     public void forEachPage(ObjIntConsumer<long[]> consumer) {
-        pages.forEach((page, words) -> consumer.accept(words.clone(), page));
+        groups.forEach((number, group) -> {
+            for (long left = group.present(); left != 0; left &= left - 1) {
+                int index = Long.numberOfTrailingZeros(left);
+                consumer.accept(group.mask(index), number * PageGroup.PAGES + index);
+            }
+        });
     }
 
     /**
@@ -200,37 +228,35 @@ public final class BlockSet {
         return Arrays.copyOf(indexes, n);
     }
 
-    private interface WordVisitor {
-        void visit(int page, int word, long bits);
-    }
-
-    private static void eachWord(BlockRange range, WordVisitor visitor) {
+    private static void eachPage(BlockRange range, ObjIntConsumer<long[]> visitor) {
+        long[] mask = new long[WORDS];
         long block = range.first();
         while (block < range.end()) {
             int bit = (int) (block % Long.SIZE);
             int n = (int) Math.min(Long.SIZE - bit, range.end() - block);
             long bits = (n == Long.SIZE ? -1L : (1L << n) - 1) << bit;
             int page = (int) (block / Blocks.PER_PAGE);
-            visitor.visit(page, (int) (block % Blocks.PER_PAGE) >>> 6, bits);
+            mask[(int) (block % Blocks.PER_PAGE) / Long.SIZE] = bits;
             block += n;
+            if (block % Blocks.PER_PAGE == 0 || block == range.end()) {
+                visitor.accept(mask, page);
+                Arrays.fill(mask, 0);
+            }
         }
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof BlockSet that
-                && pages.keySet().equals(that.pages.keySet())
-                && pages.entrySet().stream()
-                        .allMatch(e -> Arrays.equals(e.getValue(), that.pages.get(e.getKey())));
+        return other instanceof BlockSet that && groups.equals(that.groups);
     }
 
     @Override
     public int hashCode() {
-        return pages.keySet().hashCode();
+        return groups.hashCode();
     }
 
     @Override
     public String toString() {
-        return "BlockSet[" + size() + " blocks in " + pages.size() + " pages]";
+        return "BlockSet[" + size() + " blocks in " + pageCount + " pages]";
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.BitSet;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -49,6 +50,37 @@ final class BlockSetTest {
         assertEquals(model.isEmpty(), set.isEmpty(), "seed " + seed);
         for (long b = 0; b < BLOCKS; b++) {
             assertEquals(model.contains(b), set.contains(b), "seed " + seed + " block " + b);
+        }
+    }
+
+    @Test
+    void agreesWithABitSetOverManyPages() {
+        int blocks = 300 * Blocks.PER_PAGE;
+        Random random = new Random(3);
+        BlockSet set = new BlockSet();
+        BitSet model = new BitSet();
+        for (int step = 0; step < 2000; step++) {
+            int first = random.nextInt(blocks);
+            int count = 1 + random.nextInt(step % 20 == 0 ? blocks / 2 : 600);
+            BlockSet before = new BlockSet(set);
+            BitSet modelBefore = (BitSet) model.clone();
+            if (random.nextBoolean()) {
+                set.add(new BlockRange(first, count));
+                model.set(first, first + count);
+            } else {
+                set.remove(new BlockRange(first, count));
+                model.clear(first, first + count);
+            }
+            long[] words = new long[2 * blocks / Long.SIZE];
+            set.forEachPage((mask, page) -> System.arraycopy(mask, 0, words, 4 * page, 4));
+            assertEquals(model, BitSet.valueOf(words));
+            assertEquals(model.equals(modelBefore), set.equals(before));
+            assertEquals(model.cardinality(), set.size());
+            assertEquals(set.pages().size(), set.pageCount());
+            int page = random.nextInt(450);
+            assertEquals(
+                    Math.floorDiv(model.nextSetBit(page * Blocks.PER_PAGE), Blocks.PER_PAGE),
+                    set.nextPage(page));
         }
     }
 
