@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.coordinator;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.Blocks;
 
 /**
@@ -16,6 +17,7 @@ public final class CopyBudget {
     /** The most blocks in flight for all resyncs of a server: 16 MiB. */
     private static final int MAX_BLOCKS = 4096;
 
+    private final ListPermits permits;
     private long bytesPerSecond;
     private int resyncs;
     private int others;
@@ -30,10 +32,21 @@ public final class CopyBudget {
      * @param now the time of the monotonic clock, in nanoseconds
      */
     public CopyBudget(long bytesPerSecond, long now) {
+        this(bytesPerSecond, now, new ListPermits());
+    }
+
+    /** Creates a full bucket for a volume that shares these permits with the server's others. */
+    @Internal
+    public CopyBudget(long bytesPerSecond, long now, ListPermits permits) {
+        this.permits = permits;
         this.bytesPerSecond = bytesPerSecond;
         this.capacity = bytesPerSecond / 10.0;
         this.tokens = capacity;
         this.refilledAt = now;
+    }
+
+    ListPermits permits() {
+        return permits;
     }
 
     /** Changes the rate. The current token balance, positive or negative, is kept. */

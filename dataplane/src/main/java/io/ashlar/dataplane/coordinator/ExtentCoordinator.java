@@ -58,6 +58,7 @@ final class ExtentCoordinator implements Writes.Listener {
     private final SnapshotCosts snapshotCosts;
     private final VersionRepair repair;
     private final CopyBudget budget;
+    private final ResyncAdmission admission;
     private final ResyncThrottle throttle = new ResyncThrottle();
     private final Map<MirrorSession, Resync> resyncs = new LinkedHashMap<>();
     private final List<Runnable> untilActive = new ArrayList<>();
@@ -83,6 +84,7 @@ final class ExtentCoordinator implements Writes.Listener {
         this.resign = resign;
         this.state = state;
         this.budget = budget;
+        this.admission = new ResyncAdmission(state, budget);
         this.takeover = new Takeover(state);
         this.writes = new Writes(state, this);
         this.inheritance = origin.map(from -> new Inheritance(state, from, firstBlock));
@@ -126,6 +128,10 @@ final class ExtentCoordinator implements Writes.Listener {
     /** Whether a resync or a repair is running, or a retiring mirror is due to be removed. */
     boolean resyncing() {
         return !resyncs.isEmpty() || repair.busy() || state.retirementDue();
+    }
+
+    boolean awaitsResync() {
+        return admission.pending();
     }
 
     boolean cutOff() {
@@ -211,8 +217,13 @@ final class ExtentCoordinator implements Writes.Listener {
 
     /** The number of blocks that resyncs have yet to copy, or a retirement has yet to check. */
     long blocksToCopy() {
-        return resyncs.values().stream().mapToLong(Resync::blocksToCopy).sum()
+        return state.sessions().stream().mapToLong(this::blocksToCopy).sum()
                 + retirementCheck.map(RetirementCheck::blocksToRead).orElse(0L);
+    }
+
+    private long blocksToCopy(MirrorSession target) {
+        Resync running = resyncs.get(target);
+        return running == null ? admission.blocksToCopy(target) : running.blocksToCopy();
     }
 
     /** The first block that a resync or a retirement needs and no member could read. */
@@ -544,6 +555,7 @@ final class ExtentCoordinator implements Writes.Listener {
             tick();
             return;
         }
+        admission.failed(session, reply.code());
         boolean deviceAtFault = session.ready() && reply.code() != ErrorCode.INVALID;
         if (reply.code() == ErrorCode.INVALID
                 && (phase == Phase.ACTIVE || takeover.refusesTail(session))) {
@@ -586,10 +598,20 @@ final class ExtentCoordinator implements Writes.Listener {
 
     private void resyncLater(MirrorSession target) {
         Resync resync =
-                new Resync(state, writes, flushes, membership, repair, budget, throttle, target);
+                new Resync(
+                        state,
+                        writes,
+                        flushes,
+                        membership,
+                        repair,
+                        budget,
+                        throttle,
+                        admission,
+                        target);
         if (resync.begin()) {
             resyncs.put(target, resync);
         } else {
+            admission.release(target);
             target.failed(state.now()); // no member can be the source now: retry later
         }
     }
@@ -721,6 +743,7 @@ final class ExtentCoordinator implements Writes.Listener {
                     stepDown("every in-sync mirror failed or lost unflushed data");
                     return;
                 }
+                admission.releaseUnneeded();
                 fenceAgain();
                 if (writes.inFlight() || reads.inFlight() || flushes.inFlight()) {
                     state.used();
@@ -741,8 +764,11 @@ final class ExtentCoordinator implements Writes.Listener {
 
     private void checkBeforeRetiring() {
         boolean needed = state.retirementDue() && !state.hasVerifiedMember();
+        if (!needed) {
+            admission.releaseCheck();
+        }
         retirementCheck =
-                needed
+                needed && admission.mayCheck()
                         ? retirementCheck
                                 .filter(RetirementCheck::valid)
                                 .or(() ->
@@ -750,18 +776,21 @@ final class ExtentCoordinator implements Writes.Listener {
                                                 state, writes, repair, budget, throttle))
                         : Optional.empty();
         retirementCheck.ifPresent(RetirementCheck::advance);
+        retirementCheck.flatMap(RetirementCheck::remaining).ifPresent(admission::checks);
     }
 
     private void watch(Resync resync) {
         if (resync.outOfSpace()) {
             membership.foundFull(resync.target());
+            admission.release(resync.target());
             resync.target().failed(state.now());
             sessionEnded(resync.target());
-        } else if (resync.stalled()) {
+        } else if (resync.postponed() || resync.stalled()) {
             resync.target().reset(state.now());
             sessionEnded(resync.target());
         } else {
             resync.timeOutFetches();
+            resync.renewPermit();
         }
     }
 
@@ -773,7 +802,9 @@ final class ExtentCoordinator implements Writes.Listener {
                             && membership.mayTry(session);
             if (session.linkUp()
                     && state.wanted(session)
-                    && (session.state() == MirrorSession.State.NONE || retry)) {
+                    && (session.state() == MirrorSession.State.NONE || retry)
+                    && (state.required(session)
+                            || admission.mayStart(session, writes.lastSeq() == 0))) {
                 state.fence(session);
             }
         }
@@ -792,6 +823,10 @@ final class ExtentCoordinator implements Writes.Listener {
         } else {
             renewals.lapse();
         }
+    }
+
+    void releasePermits() {
+        admission.releaseAll();
     }
 
     /** Steps down and returns the read leases, so that a successor need not wait for them. */

@@ -116,6 +116,7 @@ final class Resync {
     private final Membership membership;
     private final VersionRepair repair;
     private final CopyBudget budget;
+    private final ResyncAdmission admission;
     private final ResyncThrottle throttle;
     private final MirrorSession target;
 
@@ -160,6 +161,9 @@ final class Resync {
 
     /** Stale blocks for which the target had no space. They are copied last. */
     private final BlockSet deferred = new BlockSet();
+
+    /** Whether the resync must end and start again later, because its list is too large for now. */
+    private boolean postponed;
 
     /** Whether blocks are sent regardless of the target's reported free space. */
     private boolean ignoreFreeSpace;
@@ -207,6 +211,7 @@ final class Resync {
             VersionRepair repair,
             CopyBudget budget,
             ResyncThrottle throttle,
+            ResyncAdmission admission,
             MirrorSession target) {
         this.state = state;
         this.writes = writes;
@@ -215,6 +220,7 @@ final class Resync {
         this.repair = repair;
         this.budget = budget;
         this.throttle = throttle;
+        this.admission = admission;
         this.target = target;
         this.laggedAt = state.now();
         this.stale = new BlockSet(target.stale());
@@ -226,7 +232,23 @@ final class Resync {
 
     /** The number of blocks known to remain. */
     long blocksToCopy() {
-        return stale.size();
+        return step == Step.LISTING
+                ? Math.max(stale.size(), admission.blocksToCopy(target))
+                : stale.size();
+    }
+
+    boolean postponed() {
+        return postponed;
+    }
+
+    /** Updates the permit for the memory of this resync's lists. */
+    void renewPermit() {
+        if (step != Step.LISTING) {
+            admission.holds(
+                    target,
+                    stale.pageCount() + deferred.pageCount(),
+                    stale.size() + deferred.size());
+        }
     }
 
     /** The first remaining block that no member could read. */
@@ -329,6 +351,10 @@ final class Resync {
         if (--pendingLists > 0) {
             return;
         }
+        if (!admission.mayCopy(target, stale)) {
+            postponed = true;
+            return;
+        }
         step = Step.COPYING;
         Position start = new Position(state.epoch, writes.lastSeq());
         startRequest = state.nextRequest();
@@ -370,7 +396,8 @@ final class Resync {
         if (nothingLeft || outdated || outOfSpace() || !mayBegin(now) || !budget.any(now)) {
             return; // runs after every reply, so avoid scanning the pages
         }
-        for (int page : stale.pages()) {
+        int first = members().findAny().isPresent() ? stale.nextPage(0) : -1;
+        for (int page = first; page >= 0; page = stale.nextPage(page + 1)) {
             if (writes.locked(page) || part(page).isEmpty()) {
                 continue; // locked by another resync, or unreadable for now
             }
@@ -378,8 +405,7 @@ final class Resync {
                 return;
             }
             throttle.begins(now);
-            locked.add(page);
-            writes.lock(page, () -> fetch(page));
+            lockAndFetch(page);
             if (!mayBegin(now)) {
                 return;
             }
@@ -390,6 +416,11 @@ final class Resync {
             deferred.clear();
             copyPages();
         }
+    }
+
+    private void lockAndFetch(int page) {
+        locked.add(page);
+        writes.lock(page, () -> fetch(page));
     }
 
     private boolean mayBegin(long now) {

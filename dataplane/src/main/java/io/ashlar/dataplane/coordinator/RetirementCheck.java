@@ -74,6 +74,11 @@ final class RetirementCheck {
         return left.size();
     }
 
+    /** The blocks that have yet to be read, once they are listed. */
+    Optional<BlockSet> remaining() {
+        return listed ? Optional.of(left) : Optional.empty();
+    }
+
     /** The first damaged block whose repair is overdue. */
     OptionalLong unreadableBlock() {
         return unreadable.firstReported(left);
@@ -97,7 +102,7 @@ final class RetirementCheck {
 
     private void readNextPage() {
         long now = state.now();
-        for (int page : left.pages()) {
+        for (int page = left.nextPage(0); page >= 0; page = left.nextPage(page + 1)) {
             long[] due = unreadable.without(member.mirror(), page, left.mask(page), now);
             if (Arrays.stream(due).anyMatch(word -> word != 0)) {
                 long[] mask =

@@ -119,16 +119,26 @@ final class VersionRepair {
         if (step != Step.IDLE || queued.isEmpty()) {
             return;
         }
-        List<Integer> free = queued.pages().stream().filter(p -> !writes.locked(p)).toList();
-        if (free.isEmpty()) {
+        int later = unlockedFrom(page + 1);
+        int next = later >= 0 ? later : unlockedFrom(0);
+        if (next < 0) {
             return;
         }
-        page = free.stream().filter(p -> p > page).findFirst().orElse(free.getFirst());
+        page = next;
         batch.addPage(page, BlockSet.firstOf(queued.mask(page), BATCH_BLOCKS));
         queued.removePage(page, batch.mask(page));
         step = Step.LOCKING;
         locked = true;
         writes.lock(page, this::read);
+    }
+
+    /** Returns the first queued page at or after {@code from} that is not locked, or -1. */
+    private int unlockedFrom(int from) {
+        int next = queued.nextPage(from);
+        while (next >= 0 && writes.locked(next)) {
+            next = queued.nextPage(next + 1);
+        }
+        return next;
     }
 
     private void read() {

@@ -511,6 +511,7 @@ public final class VolumeCoordinator {
             try {
                 extents.forEach(extent -> extent.stepDown(why));
             } finally {
+                extents.forEach(ExtentCoordinator::releasePermits);
                 port.resigned(why); // even if notifying the mirrors throws
             }
         }
@@ -540,6 +541,12 @@ public final class VolumeCoordinator {
     /** Whether a snapshot is planned and not yet recorded as taken. */
     public boolean takingSnapshots() {
         return snapshots.inFlight();
+    }
+
+    /** Whether a resync is unfinished, even if it waits for its turn and takes no bandwidth. */
+    @Internal
+    public boolean awaitsResync() {
+        return extents.stream().anyMatch(ExtentCoordinator::awaitsResync);
     }
 
     /** Whether a mirror is being resynced or retired. */

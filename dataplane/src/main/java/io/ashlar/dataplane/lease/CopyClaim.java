@@ -20,7 +20,7 @@ final class CopyClaim {
 
     CopyClaim(CopyShare share, long now) {
         this.share = share;
-        this.budget = new CopyBudget(share.forOneVolume(), now);
+        this.budget = new CopyBudget(share.forOneVolume(), now, share.permits());
     }
 
     CopyBudget budget() {

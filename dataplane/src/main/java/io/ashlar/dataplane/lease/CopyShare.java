@@ -1,5 +1,7 @@
 package io.ashlar.dataplane.lease;
 
+import io.ashlar.common.api.Internal;
+import io.ashlar.dataplane.coordinator.ListPermits;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -28,6 +30,7 @@ public final class CopyShare {
     private final AtomicInteger copying = new AtomicInteger();
     private final AtomicInteger resyncs = new AtomicInteger();
     private final FlattenRequests flattens = new FlattenRequests();
+    private final ListPermits permits = new ListPermits();
 
     /** The most recent offers, oldest first. */
     private final ArrayDeque<Long> offers = new ArrayDeque<>();
@@ -46,6 +49,12 @@ public final class CopyShare {
     /** Returns the requests for space of this server's flattens. */
     public FlattenRequests flattens() {
         return flattens;
+    }
+
+    /** Returns the permits for the memory of this server's resyncs. */
+    @Internal
+    public ListPermits permits() {
+        return permits;
     }
 
     /** Sets this server's share in bytes per second; 0 for no limit. */

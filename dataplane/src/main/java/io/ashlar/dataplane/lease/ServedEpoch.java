@@ -393,6 +393,7 @@ public final class ServedEpoch {
         if (!served
                 || !attachments.isEmpty()
                 || copying()
+                || coordinator.awaitsResync()
                 || coordinator.takingSnapshots()
                 || trim.filter(DeletedVolumeTrim::busy).isPresent()) {
             neededAt = context.now();

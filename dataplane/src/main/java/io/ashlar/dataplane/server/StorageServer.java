@@ -177,6 +177,7 @@ public final class StorageServer implements AutoCloseable {
         CoordinatorMetrics notes = new CoordinatorMetrics(metrics.registry());
         CopyShare copies = new CopyShare(config.resyncBytesPerSecond());
         copies.flattens().manage();
+        CoordinatorMetrics.showWaiting(metrics.registry(), copies.permits());
         Local local =
                 new Local(
                         cluster,

@@ -1,10 +1,12 @@
 package io.ashlar.dataplane.server.metrics;
 
+import com.codahale.metrics.Counter;
 import com.codahale.metrics.Meter;
 import com.codahale.metrics.MetricRegistry;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.dataplane.coordinator.ListPermits;
 import io.ashlar.dataplane.coordinator.Note;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +36,19 @@ public final class CoordinatorMetrics {
         copiedBytes = registry.meter("resync.copied.bytes");
         unreadable = registry.meter("coordinator.blocks.unreadable");
         repaired = registry.meter("coordinator.blocks.repaired");
+    }
+
+    /** Publishes the number of resyncs that wait for their turn. */
+    public static void showWaiting(MetricRegistry registry, ListPermits permits) {
+        registry.counter(
+                "resync.waiting",
+                () ->
+                        new Counter() {
+                            @Override
+                            public long getCount() {
+                                return permits.waiting();
+                            }
+                        });
     }
 
     /**

@@ -85,6 +85,7 @@ final class DeviceCore {
     private final SpacePolicy space;
     private final SpaceAdmission admission;
     private final SpaceReservation reservation;
+    private final StaleListLimit staleLists;
     private final Durability durability;
     private final Checkpoint checkpoint;
     private final Appender appender;
@@ -123,6 +124,7 @@ final class DeviceCore {
         this.space =
                 new SpacePolicy(device.segments, tail, device.cache, options.checkpointBytes());
         this.admission = new SpaceAdmission(device, space);
+        this.staleLists = new StaleListLimit(device);
         this.reservation =
                 new SpaceReservation(device.log, device.segments, space::segmentsToPreallocate);
         this.durability = new Durability(device, tail, ioTasks, options.dirtyBytes());
@@ -278,6 +280,7 @@ final class DeviceCore {
             if (failure.isEmpty()) {
                 tail.awaitQueued();
                 shrinker.tick();
+                staleLists.tick();
                 compressor.tick();
             }
         } catch (IOException e) {
@@ -523,6 +526,11 @@ final class DeviceCore {
             refuse(reply, ErrorCode.INVALID, rejection.get());
             return;
         }
+        if (record instanceof JournalRecord.ResyncStart start
+                && !staleLists.admits(mirror, start.stale())) {
+            refuse(reply, ErrorCode.UNAVAILABLE, "the device is busy with other resyncs");
+            return;
+        }
         if (AppendRules.superseded(mirror, record)) {
             appended.add(reply); // reply in order with earlier appends
             return;
@@ -568,6 +576,9 @@ final class DeviceCore {
         long bytes = padded(pendingRecord);
         RecordType type = pendingRecord.record().type();
         boolean admitted = admission.admits(mirror, type, liveBytesAdded);
+        if (type == RecordType.COPY) {
+            staleLists.copied(mirror, admitted);
+        }
         // The space of dropped mirrors and deleted snapshots counts as used until it is reclaimed,
         // so wait for that before reporting a full device.
         boolean reclaiming = housekeeping.reclaiming() && type == RecordType.WRITE;

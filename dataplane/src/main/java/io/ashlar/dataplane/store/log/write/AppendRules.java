@@ -28,8 +28,7 @@ public final class AppendRules {
                     case JournalRecord.ResyncStart r ->
                             r.start().seq() >= 0
                                     && r.start().seq() <= MapPage.MAX_SEQ
-                                    && r.stale().pages().stream()
-                                            .allMatch(page -> page < mirror.map.pages());
+                                    && r.stale().nextPage(mirror.map.pages()) < 0;
                     case JournalRecord.CopyPage(PageImage image) -> fits(mirror, image);
                     case JournalRecord.Repair r ->
                             r.block() < mirror.row.label().extentBlocks()

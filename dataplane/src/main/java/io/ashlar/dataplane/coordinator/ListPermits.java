@@ -1,0 +1,167 @@
+package io.ashlar.dataplane.coordinator;
+
+import io.ashlar.common.api.Internal;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.VolumeId;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Limits the memory that one server's coordinators use for lists of blocks (protocol.md, "Resync").
+ * A list is measured in its non-empty pages. Thread-safe; callers poll and pass in the time.
+ *
+ * <p>A free permit goes to a preferred request first, then to the volume that holds the least, and
+ * then to the oldest request. A holder that makes no progress stops counting against the limit,
+ * except for work between the same two devices. So a hung disk holds up only its own work.
+ */
+@Internal
+public final class ListPermits {
+
+    /** Each use has its own limit, so that short work never waits for long work. */
+    enum Use {
+        LISTING(2),
+        SHORT_COPY(30),
+        LONG_COPY(30),
+        CHECK(30);
+
+        /** The time without progress after which a holder counts as stalled. */
+        private final long stallNanos;
+
+        Use(int stallSeconds) {
+            this.stallNanos = Duration.ofSeconds(stallSeconds).toNanos();
+        }
+    }
+
+    /** The devices on which some work depends. */
+    record Disks(DeviceId source, DeviceId target) {}
+
+    /** The limit for each use: six full extents of the default size. */
+    private static final int MAX_PAGES = 6 << 14;
+
+    private static final long RECHECK_NANOS = Duration.ofMillis(100).toNanos();
+
+    private final Map<Use, Pool> pools = new EnumMap<>(Use.class);
+
+    /** Creates the permits of a server. */
+    public ListPermits() {}
+
+    synchronized Permit request(
+            Use use, VolumeId volume, Disks disks, int pages, boolean preferred) {
+        Pool pool = pools.computeIfAbsent(use, Pool::new);
+        Permit permit = new Permit(pool, volume, disks, pages, preferred);
+        pool.waiting.add(permit);
+        pool.changed = true;
+        return permit;
+    }
+
+    /** Returns the number of resyncs and retirement checks that wait for a permit. */
+    public synchronized int waiting() {
+        return pools.values().stream().mapToInt(pool -> pool.waiting.size()).sum();
+    }
+
+    private static boolean fits(int used, Permit permit) {
+        return used == 0 || used + permit.pages <= MAX_PAGES;
+    }
+
+    /** A request, which stays granted from its grant until it is released. */
+    final class Permit {
+        private final Pool pool;
+        private final VolumeId volume;
+        private final Disks disks;
+        private final boolean preferred;
+        private int pages;
+        private long advancedAt;
+
+        private Permit(Pool pool, VolumeId volume, Disks disks, int pages, boolean preferred) {
+            this.pool = pool;
+            this.volume = volume;
+            this.disks = disks;
+            this.pages = pages;
+            this.preferred = preferred;
+        }
+
+        boolean granted(long now) {
+            synchronized (ListPermits.this) {
+                pool.grant(now);
+                return pool.holders.contains(this);
+            }
+        }
+
+        /** Records progress, and the current size of the list. */
+        void advanced(int pagesLeft, long now) {
+            synchronized (ListPermits.this) {
+                pages = pagesLeft;
+                advancedAt = now;
+            }
+        }
+
+        void release() {
+            synchronized (ListPermits.this) {
+                pool.waiting.remove(this);
+                pool.changed |= pool.holders.remove(this);
+            }
+        }
+    }
+
+    private static final class Pool {
+        private final Use use;
+        private final Set<Permit> waiting = new LinkedHashSet<>();
+        private final Set<Permit> holders = new HashSet<>();
+        private boolean changed;
+        private long checkedAt;
+
+        Pool(Use use) {
+            this.use = use;
+        }
+
+        void grant(long now) {
+            if (waiting.isEmpty() || (!changed && now - checkedAt < RECHECK_NANOS)) {
+                return;
+            }
+            changed = false;
+            checkedAt = now;
+            Usage usage = new Usage();
+            holders.forEach(holder -> usage.add(holder, now));
+            while (usage.advancing < MAX_PAGES) {
+                Optional<Permit> next = usage.next(waiting);
+                if (next.isEmpty() || !fits(usage.advancing, next.get())) {
+                    return;
+                }
+                Permit permit = next.get();
+                waiting.remove(permit);
+                holders.add(permit);
+                permit.advancedAt = now;
+                usage.add(permit, now);
+            }
+        }
+    }
+
+    /** The pages that the holders of a pool have. */
+    private static final class Usage {
+        private final Map<VolumeId, Integer> byVolume = new HashMap<>();
+        private final Map<Disks, Integer> byDisks = new HashMap<>();
+        private int advancing;
+
+        void add(Permit holder, long now) {
+            byVolume.merge(holder.volume, holder.pages, Integer::sum);
+            byDisks.merge(holder.disks, holder.pages, Integer::sum);
+            advancing += now - holder.advancedAt < holder.pool.use.stallNanos ? holder.pages : 0;
+        }
+
+        Optional<Permit> next(Set<Permit> waiting) {
+            return waiting.stream()
+                    .filter(permit -> fits(byDisks.getOrDefault(permit.disks, 0), permit))
+                    .min(
+                            Comparator.comparing((Permit permit) -> !permit.preferred)
+                                    .thenComparingInt(
+                                            permit -> byVolume.getOrDefault(permit.volume, 0)));
+        }
+    }
+}

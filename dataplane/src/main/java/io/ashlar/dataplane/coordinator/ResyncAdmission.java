@@ -1,0 +1,209 @@
+package io.ashlar.dataplane.coordinator;
+
+import io.ashlar.common.block.BlockSet;
+import io.ashlar.common.block.Blocks;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.dataplane.coordinator.ListPermits.Use;
+import io.ashlar.dataplane.journal.ResyncSize;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds one extent's {@link ListPermits}. A resync needs a permit to list the stale blocks, and
+ * exchanges it for a permit to copy them. If that one is not free, the resync ends and only its
+ * size is kept. The mirror then waits without a session, and is listed again in its turn. No
+ * request waits while it holds a permit, so there is no deadlock.
+ */
+final class ResyncAdmission {
+
+    /** The first pause after a target's device has refused to start another resync. It doubles. */
+    private static final long MIN_PAUSE = Duration.ofSeconds(2).toNanos();
+
+    private static final long MAX_PAUSE = Duration.ofMinutes(1).toNanos();
+
+    private final ExtentState state;
+    private final CopyBudget budget;
+    private final int extentPages;
+    private final Map<MirrorSession, Request> resyncs = new HashMap<>();
+    private @Nullable Request check;
+
+    private final class Request {
+        private final Use use;
+        private final ListPermits.Permit permit;
+        private long blocks;
+        private boolean refused;
+        private long pauseNanos;
+
+        Request(Use use, DeviceId target, int pages, boolean preferred) {
+            this.use = use;
+            this.permit =
+                    budget.permits()
+                            .request(
+                                    use,
+                                    state.row().volume(),
+                                    new ListPermits.Disks(source(), target),
+                                    pages,
+                                    preferred || state.lacksCopies());
+        }
+
+        boolean granted() {
+            return permit.granted(state.now());
+        }
+
+        /** Work that waits for the volume's rate limit has not stalled. */
+        void holds(int pages, long blocksLeft) {
+            if (blocksLeft != blocks || !budget.any(state.now())) {
+                permit.advanced(pages, state.now());
+            }
+            blocks = blocksLeft;
+        }
+    }
+
+    ResyncAdmission(ExtentState state, CopyBudget budget) {
+        this.state = state;
+        this.budget = budget;
+        this.extentPages =
+                Math.toIntExact(Math.ceilDiv(state.label.extentBlocks(), Blocks.PER_PAGE));
+    }
+
+    private DeviceId source() {
+        return state.required().stream()
+                .min(Comparator.comparing(member -> !member.local()))
+                .orElseThrow()
+                .device();
+    }
+
+    private boolean unlimited() {
+        return extentPages <= ResyncSize.NEGLIGIBLE_PAGES;
+    }
+
+    /**
+     * Whether a mirror outside the in-sync set may get a session, which starts its resync.
+     *
+     * @param unwritten whether the extent has no changes to list
+     */
+    boolean mayStart(MirrorSession target, boolean unwritten) {
+        if (unlimited() || (unwritten && !resyncs.containsKey(target))) {
+            return true;
+        }
+        Request request =
+                resyncs.computeIfAbsent(
+                        target, _ -> new Request(Use.LISTING, target.device(), extentPages, false));
+        request.refused &= target.inStateFor(state.now()) < request.pauseNanos;
+        return !request.refused && request.granted();
+    }
+
+    /** Whether a resync may keep its complete list, and copy those blocks. */
+    boolean mayCopy(MirrorSession target, BlockSet stale) {
+        ResyncSize size = ResyncSize.of(stale);
+        if (size == ResyncSize.NEGLIGIBLE) {
+            release(target);
+            return true;
+        }
+        Request request = resyncs.get(target);
+        if (request == null || request.use == Use.LISTING) {
+            release(target);
+            // The list of an interrupted resync takes memory on the target until it is finished.
+            request =
+                    new Request(
+                            size == ResyncSize.SHORT ? Use.SHORT_COPY : Use.LONG_COPY,
+                            target.device(),
+                            stale.pageCount(),
+                            !target.stale().isEmpty());
+            resyncs.put(target, request);
+        }
+        request.blocks = stale.size();
+        return request.granted();
+    }
+
+    /** Records what a running resync has left to copy. */
+    void holds(MirrorSession target, int pages, long blocks) {
+        Request request = resyncs.get(target);
+        if (request != null) {
+            request.holds(pages, blocks);
+        }
+    }
+
+    /**
+     * Handles a mirror's error. If its device is busy with other resyncs, the permit is kept,
+     * because the next holder would list its blocks in vain too.
+     */
+    void failed(MirrorSession target, ErrorCode code) {
+        Request request = resyncs.get(target);
+        if (request != null && request.use != Use.LISTING && code == ErrorCode.UNAVAILABLE) {
+            request.refused = true;
+            request.pauseNanos = Math.clamp(2 * request.pauseNanos, MIN_PAUSE, MAX_PAUSE);
+        } else {
+            release(target);
+        }
+    }
+
+    /** The number of blocks that a mirror was last known to lack; 0 before they are listed. */
+    long blocksToCopy(MirrorSession target) {
+        Request request = resyncs.get(target);
+        return request == null ? 0 : request.blocks;
+    }
+
+    /** Whether a resync waits for its turn, or is known to have blocks to copy. */
+    boolean pending() {
+        return !resyncs.isEmpty()
+                && resyncs.values().stream()
+                        .anyMatch(request -> request.use != Use.LISTING || !request.granted());
+    }
+
+    /**
+     * Releases the permits of mirrors that have joined, are unreachable or are no longer wanted.
+     */
+    void releaseUnneeded() {
+        if (resyncs.isEmpty()) {
+            return;
+        }
+        for (MirrorSession target : List.copyOf(resyncs.keySet())) {
+            if (!target.linkUp() || !state.wanted(target) || state.required(target)) {
+                release(target);
+            }
+        }
+    }
+
+    void release(MirrorSession target) {
+        Request request = resyncs.remove(target);
+        if (request != null) {
+            request.permit.release();
+        }
+    }
+
+    /** Whether a {@link RetirementCheck} may run. */
+    boolean mayCheck() {
+        if (unlimited()) {
+            return true;
+        }
+        if (check == null) {
+            check = new Request(Use.CHECK, source(), extentPages, false);
+        }
+        return check.granted();
+    }
+
+    /** Records what the check has left to read. */
+    void checks(BlockSet left) {
+        if (check != null) {
+            check.holds(left.pageCount(), left.size());
+        }
+    }
+
+    void releaseCheck() {
+        if (check != null) {
+            check.permit.release();
+            check = null;
+        }
+    }
+
+    void releaseAll() {
+        List.copyOf(resyncs.keySet()).forEach(this::release);
+        releaseCheck();
+    }
+}
