@@ -281,6 +281,7 @@ final class DeviceCore {
                 tail.awaitQueued();
                 shrinker.tick();
                 staleLists.tick();
+                device.pendingByMirror.forgetDropped();
                 compressor.tick();
             }
         } catch (IOException e) {

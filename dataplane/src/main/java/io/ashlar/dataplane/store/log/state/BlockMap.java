@@ -567,7 +567,7 @@ public final class BlockMap {
         pages.remove(page.number());
         index.remove(page.number());
         stamp.endWrite();
-        cache.release(page);
+        cache.remove(page);
         count(-1);
     }
 }

@@ -21,6 +21,9 @@ public final class MapPageCache implements AutoCloseable {
 
     private static final int MAX_OFFERED = 64;
 
+    /** The queues are purged when one in this many of their pages has been removed from its map. */
+    private static final int PURGE_RATIO = 64;
+
     private final BlockingQueue<FetchedPage> offered = new ArrayBlockingQueue<>(MAX_OFFERED);
     private final ArrayDeque<MapPage> loaded = new ArrayDeque<>();
     private final int limit;
@@ -36,6 +39,7 @@ public final class MapPageCache implements AutoCloseable {
     private List<MapPage> changed = new ArrayList<>();
     private int dirty;
     private int indexDirty;
+    private int removed;
     private long fetches;
 
     MapPageCache(int limit) {
@@ -66,6 +70,19 @@ public final class MapPageCache implements AutoCloseable {
         dirty -= page.dirty() ? 1 : 0;
         page.dirty(false);
         slab.release(page.words());
+    }
+
+    /**
+     * Frees a page that its map has removed. Until it leaves the queues, it keeps that map on the
+     * heap.
+     */
+    void remove(MapPage page) {
+        release(page);
+        removed++;
+    }
+
+    private static boolean isRemoved(MapPage page) {
+        return page.map().loaded(page.number()) != page;
     }
 
     /** Allocates zeroed memory for an index part. */
@@ -152,6 +169,11 @@ public final class MapPageCache implements AutoCloseable {
 
     /** Evicts pages above the limit. All stored pages must have been flushed to the file. */
     public void trim() {
+        if (removed > loaded.size() / PURGE_RATIO) {
+            removed = 0;
+            loaded.removeIf(MapPageCache::isRemoved);
+            changed.removeIf(MapPageCache::isRemoved);
+        }
         for (int n = SCANS_PER_EVICTION * (loaded.size() - limit);
                 n > 0 && loaded.size() > limit;
                 n--) {

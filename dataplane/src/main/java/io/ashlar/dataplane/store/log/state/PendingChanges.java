@@ -7,6 +7,7 @@ import io.ashlar.dataplane.store.StoreAnswer;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,13 @@ public final class PendingChanges {
 
     public void leave() {
         readers.decrementAndGet();
+    }
+
+    /** Whether there is no mirror, no reader and no change in flight. */
+    boolean unused() {
+        return mirror == null
+                && !hasReaders()
+                && IntStream.rangeClosed(0, ENTIRE_MIRROR).allMatch(i -> inFlight.get(i) == 0);
     }
 
     boolean hasReaders() {
