@@ -31,6 +31,9 @@ final class MirrorSession {
 
     private static final long LONG_AGO = Long.MAX_VALUE / 2;
 
+    /** The most unanswered requests that are remembered: the oldest ones and the newest. */
+    static final int MAX_ASKS = 64;
+
     private final LocationRow location;
 
     /** Whether the mirror is on the coordinator's own server. */
@@ -345,6 +348,9 @@ final class MirrorSession {
     /** Records a read lease request and returns its id. The lease's term counts from now. */
     long ask(long now) {
         askedAt = now;
+        if (asks.size() == MAX_ASKS) {
+            asks.removeLast();
+        }
         asks.add(new Ask(nextAsk, now));
         return nextAsk++;
     }

@@ -12,9 +12,10 @@ import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -37,13 +38,19 @@ import java.util.stream.Collectors;
  */
 final class SnapshotTaker {
 
+    /**
+     * Finished snapshots are remembered up to this number, because outdated rows may still plan
+     * them.
+     */
+    private static final int MAX_FINISHED = 256;
+
     private final VolumeId volume;
     private final long epoch;
     private final List<ExtentCoordinator> extents;
     private final Consumer<Reply<Done>> flush;
     private final CoordinatorPort port;
     private final GroupSnapshots groups;
-    private final Map<SnapshotId, SnapshotRow> begun = new HashMap<>();
+    private final Map<SnapshotId, SnapshotRow> begun = new LinkedHashMap<>();
     private List<SnapshotRow> planned = List.of();
 
     SnapshotTaker(
@@ -66,7 +73,11 @@ final class SnapshotTaker {
             extents.forEach(ExtentCoordinator::hasSnapshots);
         }
         planned = rows.stream().filter(row -> !row.taken()).toList();
-        groups.planned(planned.stream().map(SnapshotRow::id).collect(Collectors.toSet()));
+        Set<SnapshotId> ids = planned.stream().map(SnapshotRow::id).collect(Collectors.toSet());
+        groups.planned(ids);
+        List<SnapshotId> finished =
+                begun.keySet().stream().filter(id -> !ids.contains(id)).toList();
+        finished.subList(0, Math.max(0, finished.size() - MAX_FINISHED)).forEach(begun::remove);
     }
 
     boolean inFlight() {

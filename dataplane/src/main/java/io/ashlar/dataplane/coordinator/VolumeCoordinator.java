@@ -175,6 +175,12 @@ public final class VolumeCoordinator {
         return servers;
     }
 
+    /** Whether the mirror belongs to one of the extents, as far as this coordinator knows. */
+    @Internal
+    public boolean knows(MirrorId mirror) {
+        return byMirror.containsKey(mirror);
+    }
+
     /** Returns the check that clients' changes must pass. {@link #flush} applies it itself. */
     public MinimumCopies minimumCopies() {
         return minimumCopies;
@@ -414,6 +420,7 @@ public final class VolumeCoordinator {
         }
         snapshots.planned(view.snapshots());
         labels.replanned(view);
+        byMirror.entrySet().removeIf(entry -> !entry.getValue().knows(entry.getKey()));
         linked.retainAll(servers()); // the state of other links is not reported
         for (ExtentRow row : view.extents()) {
             ExtentCoordinator extent = byExtent.get(row.id());

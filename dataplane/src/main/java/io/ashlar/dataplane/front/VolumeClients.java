@@ -4,6 +4,7 @@ import io.ashlar.common.metrics.Metrics;
 import io.netty.channel.EventLoop;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /** Holds the {@link ClientMetrics} of each volume that has clients on this server. Thread-safe. */
@@ -16,6 +17,7 @@ final class VolumeClients {
 
     private final Metrics metrics;
     private final Map<String, Clients> clients = new HashMap<>();
+    private final Map<String, Future<?>> removals = new HashMap<>();
 
     VolumeClients(Metrics metrics) {
         this.metrics = metrics;
@@ -42,11 +44,18 @@ final class VolumeClients {
     }
 
     /** Schedules the removal of a volume's metrics, if it has no client by then. */
-    void left(String volume, EventLoop loop) {
-        var _ = loop.schedule(() -> forgetUnused(volume), KEPT_MINUTES, TimeUnit.MINUTES);
+    synchronized void left(String volume, EventLoop loop) {
+        Future<?> earlier =
+                removals.put(
+                        volume,
+                        loop.schedule(() -> forgetUnused(volume), KEPT_MINUTES, TimeUnit.MINUTES));
+        if (earlier != null) {
+            earlier.cancel(false);
+        }
     }
 
     private synchronized void forgetUnused(String volume) {
+        removals.remove(volume);
         Clients known = clients.get(volume);
         if (known != null && known.counted.unused()) {
             clients.remove(volume);

@@ -298,6 +298,11 @@ public final class ServedEpoch {
     }
 
     private void connect(VolumeView view, Set<ServerId> known) {
+        for (MirrorId dropped : mirrors.stream().filter(one -> !coordinator.knows(one)).toList()) {
+            mirrors.remove(dropped);
+            locations.remove(dropped);
+            context.receivers().remove(dropped);
+        }
         view.extents().forEach(extent -> mirrors.addAll(extent.mirrors()));
         locations.putAll(view.locations());
         mirrors.forEach(mirror -> context.receivers().put(mirror, this::received));

@@ -8,9 +8,10 @@ import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.coordinator.ListPermits;
 import io.ashlar.dataplane.coordinator.Note;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +20,9 @@ public final class CoordinatorMetrics {
 
     private static final Logger LOG = LoggerFactory.getLogger("io.ashlar.coordinator");
 
+    /** No event ends an abandoned resync, so the least recently used entries are dropped. */
+    private static final int MAX_RESYNCS = 4096;
+
     private final Meter activated;
     private final Meter lossy;
     private final Meter removed;
@@ -26,7 +30,14 @@ public final class CoordinatorMetrics {
     private final Meter copiedBytes;
     private final Meter repaired;
     private final Meter unreadable;
-    private final Map<MirrorId, Copying> copying = new ConcurrentHashMap<>();
+    private final Map<MirrorId, Copying> copying =
+            Collections.synchronizedMap(
+                    new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true) {
+                        @Override
+                        protected boolean removeEldestEntry(Map.Entry<MirrorId, Copying> eldest) {
+                            return size() > MAX_RESYNCS;
+                        }
+                    });
 
     public CoordinatorMetrics(MetricRegistry registry) {
         activated = registry.meter("coordinator.activations");
