@@ -43,6 +43,11 @@ final class AttachBarrier {
         this.participants = participants;
     }
 
+    /** Whether no client waits. */
+    boolean idle() {
+        return uncounted == 0;
+    }
+
     /** Adds a new client. {@code settled} runs when it may write. */
     void add(Runnable settled) {
         waiting.add(settled);

@@ -80,7 +80,11 @@ public final class HostedSessions {
      */
     public void arrived(VolumeId volume, Runnable settled) {
         arrivals.computeIfAbsent(volume, v -> new AttachBarrier(() -> participants(v)))
-                .add(settled);
+                .add(() -> {
+                    arrivals.computeIfPresent(
+                            volume, (_, barrier) -> barrier.idle() ? null : barrier);
+                    settled.run();
+                });
     }
 
     private List<AttachBarrier.Participant> participants(VolumeId volume) {

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.lease;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.forward.FailoverVolume;
@@ -68,6 +69,27 @@ public final class Leases {
         VolumeHost host = host(view.volume().id());
         host.named(view.volume());
         return host;
+    }
+
+    /** Returns the volumes that have a host. */
+    @Internal
+    public List<VolumeId> known() {
+        return List.copyOf(hosts.keySet());
+    }
+
+    /**
+     * Stops coordinating a volume that no longer exists, and frees its host. The host of an
+     * existing volume must stay, because it knows which epochs were used (H13).
+     */
+    @Internal
+    public void remove(VolumeId volume) {
+        Optional.ofNullable(hosts.remove(volume)).ifPresent(VolumeHost::remove);
+    }
+
+    /** Rejects the other servers that have waited for a takeover since the previous call. */
+    @Internal
+    public void expireWaiters() {
+        List.copyOf(hosts.values()).forEach(VolumeHost::expireWaiters);
     }
 
     /** Returns the epochs that are coordinated here. The caller must tick each of them. */

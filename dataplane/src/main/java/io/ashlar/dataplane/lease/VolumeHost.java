@@ -41,6 +41,9 @@ public final class VolumeHost {
     /** Clients that wait for a lease grant, a takeover or the end of a handover. */
     private final List<Waiter> waiting = new ArrayList<>();
 
+    /** The other servers that were waiting at the last call of {@link #expireWaiters}. */
+    private List<Waiter> waitedBefore = List.of();
+
     /** The name for messages; the id until the volume's rows have been read. */
     private String name;
 
@@ -55,6 +58,9 @@ public final class VolumeHost {
 
     /** Whether the volume was deleted and is kept only for its clones. */
     private boolean deleted;
+
+    /** Whether the volume no longer exists. This host then never starts another epoch. */
+    private boolean removed;
 
     /** Whether a lease request is in flight. Never true during an epoch. */
     private boolean acquiring;
@@ -135,7 +141,7 @@ public final class VolumeHost {
     /** Opens the volume for a client of the given server. */
     void attach(ServerId through, Reply<Route> reply) {
         maintenanceOnly = false;
-        if (deleted) {
+        if (deleted || removed) {
             reply.failed(ErrorCode.NOT_FOUND, "volume '" + name + "' was deleted");
         } else if (serving()) {
             reply.done(epoch.orElseThrow().attach(through));
@@ -152,6 +158,27 @@ public final class VolumeHost {
     /** Forgets a client that no longer waits for {@link #attach}. */
     void withdraw(Reply<Route> reply) {
         waiting.remove(new Waiter(context.local().server(), reply));
+    }
+
+    /**
+     * Rejects the other servers that have waited since the previous call. Each has given up long
+     * ago, and its later attempts queue up behind this one.
+     */
+    void expireWaiters() {
+        for (Waiter waiter : waitedBefore) {
+            if (waiting.remove(waiter)) {
+                waiter.reply()
+                        .failed(ErrorCode.UNAVAILABLE, "volume '" + name + "' is not served yet");
+            }
+        }
+        waitedBefore = waiting.stream().filter(one -> !context.isSelf(one.through())).toList();
+    }
+
+    /** Ends the epoch and rejects all clients, because the volume no longer exists. */
+    void remove() {
+        removed = true;
+        attachWaiting();
+        epoch.ifPresent(current -> current.stepDown("the volume was deleted"));
     }
 
     /**
@@ -190,7 +217,7 @@ public final class VolumeHost {
     }
 
     private void acquire() {
-        if (epoch.isPresent() || acquiring || handover.isPresent()) {
+        if (removed || epoch.isPresent() || acquiring || handover.isPresent()) {
             return;
         }
         if (yieldUntil - context.now() > 0) {
@@ -208,6 +235,9 @@ public final class VolumeHost {
     }
 
     private void answered(Answer answer) {
+        if (removed) {
+            return;
+        }
         if (answer instanceof Answer.LeaseGranted granted && granted.epoch() <= usedEpoch) {
             // The metadata group granted an epoch that was already used, so it has not received
             // that epoch's release. Send the release again.

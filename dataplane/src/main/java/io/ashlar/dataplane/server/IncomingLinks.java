@@ -10,6 +10,7 @@ import io.ashlar.dataplane.shard.Placements;
 import io.ashlar.dataplane.shard.Shard;
 import io.ashlar.metadata.model.Holder;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,6 +49,7 @@ final class IncomingLinks implements LinkHandler<FromPeer, ToPeer> {
             case ToMirror to ->
                     placements
                             .of(to)
+                            .or(() -> forUnknownMirror(to))
                             .ifPresent(shard ->
                                     shard.execute(() -> shard.mirrors().received(link, to)));
             case ToHolder to -> {
@@ -55,6 +57,13 @@ final class IncomingLinks implements LinkHandler<FromPeer, ToPeer> {
                 shard.execute(() -> shard.hostedSessions().received(link, to));
             }
         }
+    }
+
+    /**
+     * Any shard can tell a coordinator that its mirror was deleted. Snapshot readers have epoch 0.
+     */
+    private Optional<Shard> forUnknownMirror(ToMirror message) {
+        return message.epoch() == 0 ? Optional.empty() : Optional.of(shards.getFirst());
     }
 
     @Override

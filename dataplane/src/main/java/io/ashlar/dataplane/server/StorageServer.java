@@ -31,9 +31,11 @@ import io.ashlar.dataplane.nvme.SubsystemDirectory;
 import io.ashlar.dataplane.server.attach.SnapshotAttachments;
 import io.ashlar.dataplane.server.attach.SubsystemCatalog;
 import io.ashlar.dataplane.server.attach.VolumeCatalog;
+import io.ashlar.dataplane.server.attach.VolumeLookup;
 import io.ashlar.dataplane.server.attach.VolumeOpener;
 import io.ashlar.dataplane.server.control.AddressBook;
 import io.ashlar.dataplane.server.control.CompressionSettings;
+import io.ashlar.dataplane.server.control.DeletedVolumes;
 import io.ashlar.dataplane.server.control.DuplicateWarning;
 import io.ashlar.dataplane.server.control.FlushReports;
 import io.ashlar.dataplane.server.control.LeaseFollower;
@@ -134,6 +136,7 @@ public final class StorageServer implements AutoCloseable {
     private final HostPort nbdAddress;
     private final HostPort peerAddress;
     private final Optional<HostPort> nvmeAddress;
+    private final VolumeCatalog exports;
     private final SubsystemCatalog subsystems;
 
     private StorageServer(
@@ -215,11 +218,12 @@ public final class StorageServer implements AutoCloseable {
                 new ClientResources(
                         limits.inFlight(), VolumeLoads.standard(hosted.activity()), metrics);
         VolumeOpener opener = new VolumeOpener(placements);
+        exports = new VolumeCatalog(client, placements, opener);
         NbdServer nbd =
                 closing(
                         new NbdServer(
                                 loops,
-                                new VolumeCatalog(client, placements, opener),
+                                exports,
                                 config.security().access(),
                                 config.security().tls().map(TlsContexts::clients),
                                 limits,
@@ -400,6 +404,11 @@ public final class StorageServer implements AutoCloseable {
                 candidates,
                 notices,
                 tasks);
+        tasks.every(
+                DeletedVolumes.INTERVAL,
+                "deleted",
+                new DeletedVolumes(client, shards, placements, notices)::run);
+        tasks.every(VolumeLookup.EXPIRY_INTERVAL, "views", this::expireViews);
         tasks.every(REPORT_DEVICES, "devices", maintenance::reportFailedDevices);
         tasks.every(READ_METRICS, "metrics", () -> serverMetrics.poll(maintenance.slowDevices()));
 
@@ -648,6 +657,11 @@ public final class StorageServer implements AutoCloseable {
     /** Returns the address advertised to NVMe hosts, if the server listens for them. */
     public Optional<HostPort> nvmeAddress() {
         return nvmeAddress;
+    }
+
+    void expireViews() {
+        exports.expireViews();
+        subsystems.expireViews();
     }
 
     SubsystemDirectory subsystems() {

@@ -132,7 +132,7 @@ public final class MirrorHost {
         Hosted hosted = mirrors.get(message.mirror());
         if (message.request() instanceof MirrorRequest.Fence fence) {
             if (hosted == null || !hosted.device().device().equals(fence.device())) {
-                hosted = onNamedDevice(path, message, fence.device(), Optional.ofNullable(hosted));
+                hosted = onNamedDevice(path, message, fence, Optional.ofNullable(hosted));
             }
         }
         if (hosted != null) {
@@ -178,9 +178,15 @@ public final class MirrorHost {
     }
 
     private @Nullable Hosted onNamedDevice(
-            ReplyPath path, ToMirror message, DeviceId named, Optional<Hosted> elsewhere) {
+            ReplyPath path,
+            ToMirror message,
+            MirrorRequest.Fence fence,
+            Optional<Hosted> elsewhere) {
+        DeviceId named = fence.device();
         Optional<DeviceStore> device = devices.of(named);
-        if (device.isEmpty() || elsewhere.filter(h -> h.mirror().exists()).isPresent()) {
+        if (device.isEmpty()
+                || !fence.mayCreate()
+                || elsewhere.filter(h -> h.mirror().exists()).isPresent()) {
             say(path, notHere(message, "on device " + named + " of server " + local.server()));
             return null;
         }

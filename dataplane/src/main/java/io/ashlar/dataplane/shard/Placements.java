@@ -52,11 +52,12 @@ public final class Placements {
 
     /**
      * Returns the shard for a message, or empty if the mirror is unknown here. A {@code Fence}
-     * request names the mirror's volume, so it also assigns the mirror to a shard.
+     * request names the mirror's volume, so it also assigns a mirror that it may create to a shard.
      */
     public Optional<Shard> of(ToMirror message) {
         if (message.request() instanceof MirrorRequest.Fence fence) {
-            return Optional.of(place(message.mirror(), fence.label().volume()));
+            VolumeId volume = fence.label().volume();
+            return Optional.of(fence.mayCreate() ? place(message.mirror(), volume) : of(volume));
         }
         return Optional.ofNullable(byMirror.get(message.mirror()));
     }

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.shard;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
@@ -304,6 +305,18 @@ public final class Shard implements AutoCloseable {
         return leases.unsettled();
     }
 
+    /** Returns the volumes that this shard has coordinated or forwarded. */
+    @Internal
+    public List<VolumeId> knownVolumes() {
+        return leases.known();
+    }
+
+    /** See {@link Leases#remove}. */
+    @Internal
+    public void remove(VolumeId volume) {
+        leases.remove(volume);
+    }
+
     /** Returns the current metrics of this shard's volumes and links. */
     public ShardReading reading() {
         Map<String, VolumeReading> readings = new HashMap<>();
@@ -337,6 +350,7 @@ public final class Shard implements AutoCloseable {
         links.tick();
         if (System.nanoTime() - linksCheckedAt >= IDLE_LINK_CHECK_NANOS) {
             closeIdleLinks();
+            leases.expireWaiters();
         }
         List<ServedEpoch> epochs = leases.epochs();
         for (ServedEpoch epoch : epochs) {

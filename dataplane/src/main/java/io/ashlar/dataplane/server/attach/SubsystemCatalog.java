@@ -96,6 +96,11 @@ public final class SubsystemCatalog implements SubsystemDirectory {
         snapshots.poll();
     }
 
+    /** See {@link VolumeLookup#expire}. */
+    public void expireViews() {
+        lookup.expire();
+    }
+
     @Override
     public void discover(String hostNqn, Reply<List<Port>> reply) {
         Thread.startVirtualThread(() -> {

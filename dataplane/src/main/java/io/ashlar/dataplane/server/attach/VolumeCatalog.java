@@ -49,6 +49,11 @@ public final class VolumeCatalog implements VolumeDirectory {
         this.opener = opener;
     }
 
+    /** See {@link VolumeLookup#expire}. */
+    public void expireViews() {
+        lookup.expire();
+    }
+
     @Override
     public void list(Reply<List<ExportInfo>> reply) {
         Thread.startVirtualThread(() -> {

@@ -2,6 +2,7 @@ package io.ashlar.dataplane.server.attach;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.shard.Placements;
 import io.ashlar.dataplane.shard.Shard;
 import io.ashlar.dataplane.volume.Reply;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -31,6 +33,15 @@ public final class VolumeLookup<K> {
     /** How long to wait for the metadata group before using the cached volume. */
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
+    /** The interval of {@link #expire}. */
+    public static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(15);
+
+    /** Together, these checks take longer than an attachment or a failover. */
+    private static final int MAX_UNUSED_CHECKS = 4;
+
+    /** A view, and the number of consecutive checks that found its volume out of use. */
+    private record Cached(VolumeView view, AtomicInteger unusedChecks) {}
+
     /**
      * The result of a lookup.
      *
@@ -41,7 +52,7 @@ public final class VolumeLookup<K> {
 
     private final Function<Query, Answer> metadata;
     private final Placements placements;
-    private final Map<K, VolumeView> attachedBefore = new ConcurrentHashMap<>();
+    private final Map<K, Cached> attachedBefore = new ConcurrentHashMap<>();
 
     VolumeLookup(Function<Query, Answer> metadata, Placements placements) {
         this.metadata = metadata;
@@ -50,7 +61,27 @@ public final class VolumeLookup<K> {
 
     /** Caches a volume that a client attaches. */
     void remember(K key, VolumeView view) {
-        attachedBefore.merge(key, view, VolumeLookup::toCache);
+        attachedBefore.compute(
+                key,
+                (_, before) ->
+                        new Cached(
+                                before == null ? view : toCache(before.view(), view),
+                                new AtomicInteger()));
+    }
+
+    /** Forgets the volumes that this server has neither coordinated nor forwarded for a while. */
+    void expire() {
+        attachedBefore.forEach((key, cached) -> {
+            VolumeId volume = cached.view().volume().id();
+            Shard shard = placements.of(volume);
+            shard.execute(() -> {
+                if (shard.reaches(volume)) {
+                    cached.unusedChecks().set(0);
+                } else if (cached.unusedChecks().incrementAndGet() >= MAX_UNUSED_CHECKS) {
+                    attachedBefore.remove(key, cached);
+                }
+            });
+        });
     }
 
     /**
@@ -67,11 +98,12 @@ public final class VolumeLookup<K> {
 
     /** Runs a query for one volume, and falls back to the volume that is cached for the key. */
     void find(K key, Query query, Reply<Found> reply) {
-        VolumeView before = attachedBefore.get(key);
-        if (before == null) {
+        Cached cached = attachedBefore.get(key);
+        if (cached == null) {
             askForView(key, query, reply);
             return;
         }
+        VolumeView before = cached.view();
         Shard shard = placements.of(before.volume().id());
         shard.execute(() -> {
             if (shard.reaches(before.volume().id())) {

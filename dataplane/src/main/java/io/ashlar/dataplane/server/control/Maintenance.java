@@ -141,9 +141,12 @@ public final class Maintenance {
 
     /** Reads a volume's rows, and runs the action on its event loop if the volume exists. */
     private void withHost(VolumeId id, BiConsumer<VolumeHost, VolumeView> action) {
-        if (client.ask(new Query.ReadVolume(id)) instanceof Answer.Volume shown) {
+        Answer answer = client.ask(new Query.ReadVolume(id));
+        if (answer instanceof Answer.Volume shown) {
             Shard shard = placements.of(id);
             shard.execute(() -> action.accept(shard.volume(shown.view()), shown.view()));
+        } else {
+            DeletedVolumes.removeIfMissing(placements, id, answer);
         }
     }
 }
