@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.coordinator;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.metadata.api.Command;
@@ -38,6 +39,19 @@ public interface CoordinatorPort {
      * is available.
      */
     default void flushed(ExtentFlush flush) {}
+
+    /**
+     * Whether {@link #idle} is supported. If so, coordinators must keep its records valid
+     * (protocol.md, "Idle extents").
+     */
+    @Internal
+    default boolean recordsIdleExtents() {
+        return false;
+    }
+
+    /** Records in the background that an extent is flushed, and has no later change. */
+    @Internal
+    default void idle(ExtentFlush flush) {}
 
     /** Reports a snapshot to the metadata group, retrying until it answers. */
     void taken(Command.SnapshotTaken snapshot);

@@ -53,6 +53,7 @@ final class ExtentCoordinator implements Writes.Listener {
     private final Optional<Inheritance> inheritance;
     private final Consumer<String> resign;
     private final Flushes flushes;
+    private final IdlePoint idlePoint;
     private final Membership membership;
     private final ReadLeaseRenewal renewals;
     private final SnapshotCosts snapshotCosts;
@@ -91,6 +92,7 @@ final class ExtentCoordinator implements Writes.Listener {
         state.inherits(origin.isPresent());
         this.reads = new Reads(state, writes, inheritance);
         this.flushes = new Flushes(state, writes, reads::readLeasesValid);
+        this.idlePoint = new IdlePoint(state, writes, flushes);
         this.membership = new Membership(state, writes, flushes);
         this.renewals = new ReadLeaseRenewal(state, writes);
         this.snapshotCosts = new SnapshotCosts(state);
@@ -245,7 +247,11 @@ final class ExtentCoordinator implements Writes.Listener {
     // ---- requests from the volume ----
 
     void write(Change change, Reply<Done> reply) {
-        whenActive(() -> writes.submit(change, reply));
+        whenActive(() -> writes.submit(change, idlePoint.guard(reply)));
+    }
+
+    void reportIfIdle() {
+        idlePoint.report();
     }
 
     /** Returns the space that a snapshot needs on each required mirror's device. */
@@ -626,7 +632,9 @@ final class ExtentCoordinator implements Writes.Listener {
             return;
         }
         if (change instanceof Command.RecordLossTold told) {
-            if (result.applied()) {
+            // The declaration of a new client may have recorded it first.
+            if (result.applied()
+                    || result.row().stream().anyMatch(row -> row.lossesTold() >= told.losses())) {
                 state.setRow(state.row().withLossesTold(told.losses()));
             }
             return;
@@ -699,7 +707,10 @@ final class ExtentCoordinator implements Writes.Listener {
         }
         state.port.noted(
                 new Note.ExtentActivated(
-                        state.extent(), state.epoch, activate.firstSeq(), activate.lossy()));
+                        state.extent(),
+                        state.epoch,
+                        activate.firstSeq(),
+                        activate.lossy() && state.row().lossUntold()));
         int inSync = state.row().inSync().size();
         takeover.leftBehind()
                 .forEach((mirror, why) ->

@@ -75,6 +75,24 @@ final class Flushes {
         }
     }
 
+    boolean isDurable(long seq) {
+        return durable >= seq;
+    }
+
+    /**
+     * Replies once the change with this seq is durable. This does not count as a requested flush.
+     */
+    void makeDurable(long seq, Reply<Done> reply) {
+        if (isDurable(seq)) {
+            reply.done(Done.DONE);
+            return;
+        }
+        open.values().stream()
+                .filter(flush -> flush.through() >= seq)
+                .findFirst()
+                .ifPresentOrElse(flush -> flush.replies().add(reply), () -> begin(List.of(reply)));
+    }
+
     /** Whether every change is durable. */
     private boolean clean() {
         return durable == writes.lastSeq();

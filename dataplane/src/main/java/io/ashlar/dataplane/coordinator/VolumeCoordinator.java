@@ -25,6 +25,7 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -53,6 +54,9 @@ public final class VolumeCoordinator {
     /** Longest run of zeros in one record, 256 MiB. */
     private static final int ZERO_BLOCKS = 256 * Blocks.PER_PAGE;
 
+    /** How long the volume must be unchanged to count as idle. Its next write then costs a sync. */
+    private static final long IDLE_NANOS = Duration.ofSeconds(1).toNanos();
+
     private final Layout layout;
     private final CoordinatorPort port;
     private final List<ExtentCoordinator> extents = new ArrayList<>();
@@ -79,6 +83,11 @@ public final class VolumeCoordinator {
     private int turn;
 
     private long probedAt;
+
+    /** Whether a change was submitted since the last tick. */
+    private boolean changed = true;
+
+    private long changedAt;
 
     /**
      * Starts the takeover.
@@ -199,6 +208,7 @@ public final class VolumeCoordinator {
 
     /** Writes whole blocks of the volume. */
     public void write(long first, Payload payload, boolean fua, Reply<Done> reply) {
+        changed = true;
         List<Layout.Piece> pieces = layout.split(first, payload.blocks(), RECORD_BLOCKS);
         Together<Done> all =
                 new Together<>(pieces.size(), Done.DONE, fua ? thenFlush(pieces, reply) : reply);
@@ -210,6 +220,7 @@ public final class VolumeCoordinator {
 
     /** Zeros whole blocks of the volume. */
     public void zero(long first, long count, boolean trim, boolean fua, Reply<Done> reply) {
+        changed = true;
         List<Layout.Piece> pieces = layout.split(first, count, ZERO_BLOCKS);
         Together<Done> all =
                 new Together<>(pieces.size(), Done.DONE, fua ? thenFlush(pieces, reply) : reply);
@@ -485,6 +496,22 @@ public final class VolumeCoordinator {
             losses.tick(this::rows, epoch);
             snapshots.take();
             labels.tick();
+        }
+        if (changed) {
+            changed = false;
+            changedAt = port.now();
+        } else if (port.now() - changedAt >= IDLE_NANOS) {
+            reportIdleExtents();
+        }
+    }
+
+    /**
+     * Reports the flushed extents as idle, so that a power failure causes no error for them (P5).
+     */
+    @Internal
+    public void reportIdleExtents() {
+        if (serving && !resigned) {
+            extents.forEach(ExtentCoordinator::reportIfIdle);
         }
     }
 

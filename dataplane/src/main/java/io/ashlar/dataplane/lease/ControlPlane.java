@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.lease;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -33,6 +34,19 @@ public interface ControlPlane {
 
     /** Records a completed flush in the background, within seconds and batched with others. */
     default void flushed(ExtentFlush flush) {}
+
+    /**
+     * Whether {@link #idle} is supported. If so, coordinators must keep its records valid
+     * (protocol.md, "Idle extents").
+     */
+    @Internal
+    default boolean recordsIdleExtents() {
+        return false;
+    }
+
+    /** Records in the background that an extent is flushed, and has no later change. */
+    @Internal
+    default void idle(ExtentFlush flush) {}
 
     /**
      * Requests a volume's lease for this process, without retrying. Fails with {@code HELD} if

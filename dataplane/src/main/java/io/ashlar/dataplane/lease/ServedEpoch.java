@@ -271,6 +271,9 @@ public final class ServedEpoch {
     private void detached(Attachment attachment, ServerId through) {
         if (attachments.remove(attachment)) {
             locality.detached(through, context.now());
+            if (attachments.isEmpty()) {
+                coordinator.reportIdleExtents();
+            }
         }
         neededAt = context.now();
     }
@@ -403,6 +406,7 @@ public final class ServedEpoch {
                 || trim.filter(DeletedVolumeTrim::busy).isPresent()) {
             neededAt = context.now();
         } else if (context.now() - neededAt > LINGER_NANOS) {
+            coordinator.reportIdleExtents();
             stepDown("no client is attached and no background work is left");
         }
     }
@@ -524,6 +528,16 @@ public final class ServedEpoch {
         @Override
         public void flushed(ExtentFlush flush) {
             context.control().flushed(flush);
+        }
+
+        @Override
+        public boolean recordsIdleExtents() {
+            return context.control().recordsIdleExtents();
+        }
+
+        @Override
+        public void idle(ExtentFlush flush) {
+            context.control().idle(flush);
         }
 
         @Override

@@ -378,6 +378,11 @@ public final class StorageServer implements AutoCloseable {
                 control.flushes()::pause,
                 "flushes",
                 control.flushes()::send);
+        tasks.withDelay(
+                FlushReports.INTERVAL,
+                control.idleExtents()::pause,
+                "idle-extents",
+                control.idleExtents()::send);
         Runnable checkRollbacks =
                 tasks.whileNeeded(
                         MirrorRollbackCheck.INTERVAL,

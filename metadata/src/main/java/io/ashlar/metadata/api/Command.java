@@ -1187,4 +1187,17 @@ public sealed interface Command {
     /** Makes a volume show NVMe hosts the identity of the volume that it replaces. */
     @Internal
     record AdoptIdentity(IdentityRow row) implements Command {}
+
+    /**
+     * Records that extents are flushed and idle (protocol.md, "Idle extents"). With any such
+     * command, even an empty one, the process promises to sync an extent's first change after a
+     * takeover or a report before it acknowledges one.
+     */
+    @Internal
+    record RecordIdleExtents(Holder process, List<ExtentFlush> extents) implements Command {
+        /** Copies the list. */
+        public RecordIdleExtents {
+            extents = List.copyOf(extents);
+        }
+    }
 }

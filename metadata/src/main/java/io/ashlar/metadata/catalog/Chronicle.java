@@ -217,7 +217,7 @@ public final class Chronicle {
                     () -> List.of(row(NewsKind.SETTINGS_CHANGED, "", "", "", 0, ""));
             case Event.ClusterFormed _ -> NOTHING;
             case Event.LeaseReleased _ -> NOTHING;
-            case Event.FlushesRecorded _ -> NOTHING;
+            case Event.FlushesRecorded _, Event.IdleExtentsRecorded _ -> NOTHING;
             case Event.MirrorsPlanned e -> MoveClusterEvents.ended(tables, e, atMillis);
             case Event.MovesStarted _ -> NOTHING;
             case Event.DeviceDraining e -> MoveClusterEvents.draining(tables, e, atMillis);
@@ -486,7 +486,7 @@ public final class Chronicle {
                             Long::sum);
                 }
             }
-            if (now.lossyActivations() > old.lossyActivations()) {
+            if (now.lossyActivations() > old.lossyActivations() && now.lossUntold()) {
                 moved.merge(new Moved(volume, NewsKind.WRITES_LOST, ""), 1L, Long::sum);
             }
         }

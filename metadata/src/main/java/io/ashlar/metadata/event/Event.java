@@ -624,6 +624,20 @@ public sealed interface Event {
         }
     }
 
+    /** Extents are flushed and idle. A report counts only while its lease epoch is the latest. */
+    @Internal
+    record IdleExtentsRecorded(Holder process, List<ExtentFlush> extents) implements Event {
+        /** Copies the list. */
+        public IdleExtentsRecorded {
+            extents = List.copyOf(extents);
+        }
+
+        @Override
+        public int level() {
+            return Feature.IDLE_EXTENTS.peerLevel();
+        }
+    }
+
     /**
      * In-sync mirrors on a device were rolled back to an older state. Each mirror is marked as
      * rolled back only if its in-sync set still has the given version. The lease of its volume is

@@ -87,6 +87,8 @@ public enum Feature {
     REPLICA_HEALTH(14, 0),
     /** Reports of full file systems, and records of the points that are dropped for space. */
     SPACE_ORDER(14, 9),
+    /** Records of extents that are flushed and idle, and so lose nothing in a power failure. */
+    IDLE_EXTENTS(14, 9),
     /** Replication to another cluster. */
     REPLICATION(13, 8),
     /** The undelete period, delete protection, and the cluster's settings for deletion. */

@@ -508,6 +508,22 @@ public final class Schema {
                     KeyFormat.VOLUME.layout(),
                     StorageFormat.DELETION);
 
+    /** The seq of each extent's last change when it was last reported as flushed and idle. */
+    public static final TableSpec<ExtentId, Long> IDLE_EXTENTS =
+            declare(
+                    "idle_extents",
+                    KeyFormat.EXTENT,
+                    KeyFormat.NUMBER.layout(),
+                    StorageFormat.DELETION);
+
+    /** The nonce of each server's latest process that keeps {@link #IDLE_EXTENTS} valid. */
+    public static final TableSpec<ServerId, Long> IDLE_REPORTERS =
+            declare(
+                    "idle_reporters",
+                    KeyFormat.SERVER,
+                    KeyFormat.NUMBER.layout(),
+                    StorageFormat.DELETION);
+
     /** The other clusters, by name. */
     public static final TableSpec<String, RemoteRow> REMOTES =
             declare("remotes", KeyFormat.TEXT, message(RemoteRow.class), StorageFormat.REPLICATION);

@@ -182,6 +182,8 @@ final class PairCommands {
                 new Command.ReleaseLease(id, cluster.process(1), epoch),
                 new Command.RecordTrimmed(id),
                 new Command.RecordFlushes(List.of(new ExtentFlush(extent.id(), epoch, flushed))),
+                new Command.RecordIdleExtents(
+                        cluster.process(1), List.of(new ExtentFlush(extent.id(), epoch, flushed))),
                 new Command.ChangeMembers(
                         List.of(
                                 new Command.RemoveMember(

@@ -615,6 +615,7 @@ public final class Samples {
                         new Event.ReplicationChanged(ReplicationSamples.GROUP, 4), "dropped"),
                 new Event.ReplicationDeleted("shop", ReplicationSamples.ID, 12, true),
                 new Event.IdleRecorded(VOLUME, 2, 3),
+                new Event.IdleExtentsRecorded(HOLDER, List.of(FLUSH)),
                 new Event.DeletionConfigured(DELETION),
                 new Event.VolumeSoftDeleted(
                         new Event.VolumeDeleted(VOLUME, VOLUME_ROW.lease(), true, true, "db"),
@@ -810,6 +811,7 @@ public final class Samples {
                         ReplicationSamples.GROUP.status()),
                 new Command.DropPoints("shop", List.of(5L), "/disk"),
                 new Command.RecordIdle(VOLUME, 2, 3),
+                new Command.RecordIdleExtents(HOLDER, List.of(FLUSH)),
                 new Command.ConfigureDeletion(DELETION),
                 new Command.DeletePermanently(
                         new Command.DeleteVolume("db", true, true, true, Optional.of(VOLUME))),
@@ -1526,6 +1528,8 @@ public final class Samples {
         tables.table(Schema.REPLICA_SPACE)
                 .put(ReplicationSamples.SPACE.extent(), ReplicationSamples.SPACE);
         tables.table(Schema.COMPRESSION_CHANGES).put("count", 3L);
+        tables.table(Schema.IDLE_EXTENTS).put(EXTENT, 41L);
+        tables.table(Schema.IDLE_REPORTERS).put(HOLDER.server(), HOLDER.nonce());
         tables.table(Schema.SNAPSHOT_LABELS).put(SNAPSHOT_LABELS.snapshot(), SNAPSHOT_LABELS);
         tables.table(Schema.OLDER_NEWS)
                 .put(0L, new NewsRow(1, 2, NewsKind.SERVER_GONE, "", "a", "", 0, ""));

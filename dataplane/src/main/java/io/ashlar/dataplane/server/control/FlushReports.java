@@ -6,10 +6,12 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.ExtentFlush;
+import io.ashlar.metadata.model.Holder;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,10 +33,15 @@ public final class FlushReports {
     /** The backoff after a refusal. A leader that runs an earlier version refuses reports. */
     private static final Duration AFTER_REFUSAL = Duration.ofSeconds(30);
 
+    /** How many reports of idle extents may follow each other without the interval. */
+    private static final int IDLE_BURST = 16;
+
     private static final Logger LOG = LoggerFactory.getLogger(FlushReports.class);
 
     private final MetadataClient client;
     private final LongSupplier clock;
+    private final Function<List<ExtentFlush>, Command> command;
+    private final int burst;
 
     /**
      * The positions still to report, oldest first, so that every extent gets its turn. Guarded by
@@ -51,9 +58,29 @@ public final class FlushReports {
      * @param clock a monotonic clock, in nanoseconds
      */
     FlushReports(MetadataClient client, LongSupplier clock) {
+        this(client, clock, Command.RecordFlushes::new, 1);
+    }
+
+    private FlushReports(
+            MetadataClient client,
+            LongSupplier clock,
+            Function<List<ExtentFlush>, Command> command,
+            int burst) {
+        this.command = command;
+        this.burst = burst;
         this.client = client;
         this.clock = clock;
-        this.notBefore = clock.getAsLong();
+        this.notBefore = clock.getAsLong() - burstNanos();
+    }
+
+    /** Creates a queue for the flushes after which an extent has stayed idle. */
+    static FlushReports ofIdleExtents(MetadataClient client, LongSupplier clock, Holder self) {
+        return new FlushReports(
+                client, clock, batch -> new Command.RecordIdleExtents(self, batch), IDLE_BURST);
+    }
+
+    private long burstNanos() {
+        return (burst - 1) * INTERVAL.toNanos();
     }
 
     public void add(ExtentFlush flush) {
@@ -79,8 +106,9 @@ public final class FlushReports {
         if (batch.isEmpty()) {
             return;
         }
-        notBefore = clock.getAsLong() + INTERVAL.toNanos();
-        if (client.submit(new Command.RecordFlushes(batch)) instanceof Answer.Rejected rejected) {
+        long now = clock.getAsLong();
+        notBefore = now - Math.min(now - notBefore, burstNanos()) + INTERVAL.toNanos();
+        if (client.submit(command.apply(batch)) instanceof Answer.Rejected rejected) {
             LOG.debug("flushed positions were not recorded: {}", rejected.message());
             if (rejected.code() != ErrorCode.UNAVAILABLE) {
                 notBefore = clock.getAsLong() + AFTER_REFUSAL.toNanos();

@@ -44,6 +44,7 @@ public final class MetadataControl implements ControlPlane, AutoCloseable {
     private final Holder self;
     private final MemberChangeBatcher proposals;
     private final FlushReports flushes;
+    private final FlushReports idleExtents;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final SharedRequests<Command, Answer> commands =
             new SharedRequests<>(Late.JOINS, this::untilAnswered);
@@ -53,10 +54,14 @@ public final class MetadataControl implements ControlPlane, AutoCloseable {
     /** Whether the current outage has been logged. */
     private final AtomicBoolean outage = new AtomicBoolean();
 
+    /** Whether the group has recorded the announcement that this process reports idle extents. */
+    private volatile boolean announced;
+
     public MetadataControl(MetadataClient client, Holder self) {
         this.client = client;
         this.self = self;
         this.flushes = new FlushReports(client, System::nanoTime);
+        this.idleExtents = FlushReports.ofIdleExtents(client, System::nanoTime, self);
         this.proposals = new MemberChangeBatcher(command -> untilAnswered(command));
     }
 
@@ -102,6 +107,21 @@ public final class MetadataControl implements ControlPlane, AutoCloseable {
     }
 
     @Override
+    public boolean recordsIdleExtents() {
+        return true;
+    }
+
+    @Override
+    public void idle(ExtentFlush flush) {
+        idleExtents.add(flush);
+    }
+
+    /** Returns the queue of reports of idle extents, which a periodic task must send. */
+    public FlushReports idleExtents() {
+        return idleExtents;
+    }
+
+    @Override
     public void acquire(VolumeId volume, Consumer<Answer> answer) {
         Thread.startVirtualThread(() -> answer.accept(acquired(volume)));
     }
@@ -109,7 +129,8 @@ public final class MetadataControl implements ControlPlane, AutoCloseable {
     private Answer acquired(VolumeId volume) {
         Backoff backoff = new Backoff(FIRST_RETRY, LONGEST_RETRY);
         while (true) {
-            Answer answer = once(new Command.AcquireLease(volume, self, false));
+            Answer answer =
+                    announce().orElseGet(() -> once(new Command.AcquireLease(volume, self, false)));
             // The lease may be granted despite a timeout, which would block other servers. So retry
             // until the outcome is known.
             boolean unknown =
@@ -119,6 +140,26 @@ public final class MetadataControl implements ControlPlane, AutoCloseable {
                 return answer;
             }
         }
+    }
+
+    /**
+     * Announces that this process reports idle extents. Otherwise the grant of a lease would erase
+     * the volume's records of them.
+     *
+     * @return the failure, if the group is unavailable. A refusal is none, because an earlier
+     *     version has no such records
+     */
+    private Optional<Answer> announce() {
+        if (announced) {
+            return Optional.empty();
+        }
+        Answer answer = once(new Command.RecordIdleExtents(self, List.of()));
+        if (answer instanceof Answer.Rejected rejected
+                && rejected.code() == ErrorCode.UNAVAILABLE) {
+            return Optional.of(answer);
+        }
+        announced = answer instanceof Answer.Done;
+        return Optional.empty();
     }
 
     @Override

@@ -84,6 +84,7 @@ public final class EventApplier {
             case Event.LeaseReleased e -> LeaseChanges.released(tables, e);
             case Event.MembersChanged e -> MemberChanges.changed(tables, e);
             case Event.FlushesRecorded e -> RollbackChanges.flushed(tables, e);
+            case Event.IdleExtentsRecorded e -> IdleChanges.recorded(tables, e);
             case Event.MirrorsRolledBack e -> RollbackChanges.rolledBack(tables, e);
             case Event.MirrorsPlanned e -> MirrorChanges.planned(tables, e);
             case Event.MovesStarted e -> MoveChanges.started(tables, e);

@@ -26,6 +26,7 @@ final class LeaseChanges {
         }
         Lease next = new Lease(e.previousEpoch() + 1, Optional.of(e.holder()));
         tables.volumes().put(e.volume(), volume.get().withLease(next));
+        IdleChanges.leased(tables, volume.get(), e.holder());
         return new Applied(
                 new Answer.LeaseGranted(
                         next.epoch(), Views.volume(tables, e.volume()).orElseThrow()));

@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog.apply;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
+import io.ashlar.metadata.catalog.rules.IdleRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.MemberEvent;
 import io.ashlar.metadata.event.MemberEvent.Activated;
@@ -45,7 +46,7 @@ final class MemberChanges {
         }
         Optional<ExtentRow> next =
                 switch (change) {
-                    case Activated a -> activated(row, a);
+                    case Activated a -> activated(tables, row, a);
                     case MemberRemoved r -> removed(row, r.mirror());
                     case MemberAdded a -> added(row, a.mirror());
                     case LossTold t -> lossReported(row, t.losses());
@@ -54,7 +55,7 @@ final class MemberChanges {
         return new Answer.MemberResult(next.isPresent(), leaseEpoch, List.of(next.orElse(row)));
     }
 
-    private static Optional<ExtentRow> activated(ExtentRow row, Activated a) {
+    private static Optional<ExtentRow> activated(Tables tables, ExtentRow row, Activated a) {
         if (a.keep().isEmpty() || !row.inSync().containsAll(a.keep())) {
             return Optional.empty();
         }
@@ -77,7 +78,13 @@ final class MemberChanges {
         } else if (losesWrites) {
             losses = losses.with(new EpochStart(a.epoch(), a.firstSeq()));
         }
-        return Optional.of(row.withInSync(a.keep()).withHistory(history, lossy).withLosses(losses));
+        ExtentRow next = row.withInSync(a.keep()).withHistory(history, lossy).withLosses(losses);
+        // An idle extent can have lost only unacknowledged changes, so no client has to be told.
+        boolean harmless =
+                losesWrites
+                        && !row.lossUntold()
+                        && IdleRule.wasIdleAt(tables, row.id(), a.firstSeq() - 1);
+        return Optional.of(harmless ? next.withLossesTold(lossy) : next);
     }
 
     /**

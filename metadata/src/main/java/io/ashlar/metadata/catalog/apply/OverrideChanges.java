@@ -41,6 +41,7 @@ final class OverrideChanges {
         Lease next = new Lease(made.epoch(), Optional.empty());
         tables.volumes().put(e.volume(), volume.get().withLease(next));
         tables.extents().put(e.extent(), extent.get().withOverride(made));
+        IdleChanges.forget(tables, e.extent());
         return new Applied(new Answer.Done());
     }
 }

@@ -51,6 +51,7 @@ final class RemovalChanges {
         }
         devices.forEach(device -> forget(tables, device.id()));
         tables.servers().remove(e.server());
+        IdleChanges.forget(tables, e.server());
         return new Applied(new Answer.Done());
     }
 

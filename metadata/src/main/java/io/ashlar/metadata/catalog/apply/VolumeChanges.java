@@ -110,6 +110,7 @@ final class VolumeChanges {
         if (row.isEmpty()) {
             return new Stale("volume " + e.volume() + " is gone, or was published meanwhile");
         }
+        LossReports.published(tables, row.get(), e.next());
         tables.volumes().put(e.volume(), row.get().published(e.next()));
         return new Applied(new Answer.Volume(Views.volume(tables, e.volume()).orElseThrow()));
     }
@@ -140,6 +141,7 @@ final class VolumeChanges {
                 tables.locations().remove(mirror);
             }
             tables.extents().remove(id);
+            IdleChanges.forget(tables, id);
         }
         IdentityChanges.remove(tables, volume.id());
         tables.rewriteChanges().remove(volume.id());

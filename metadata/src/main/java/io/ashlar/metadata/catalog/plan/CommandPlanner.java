@@ -114,6 +114,7 @@ public final class CommandPlanner {
             case Command.SetDeviceSlow c -> ServerPlans.slow(tables, c);
             case Command.ReportDevice c -> ServerPlans.report(tables, c);
             case Command.RecordFlushes c -> RollbackPlans.recordFlushes(tables, c);
+            case Command.RecordIdleExtents c -> IdlePlans.record(tables, leader, c);
             case Command.ReportRollback c -> RollbackPlans.reportRollback(tables, c);
             case Command.RelistMirror c -> RollbackPlans.relist(tables, c);
             case Command.ExpireServer c -> ServerPlans.expire(tables, c);

@@ -103,7 +103,7 @@ final class RollbackPlans {
         return Stream.concat(mirrors.stream(), Stream.of(another)).toList();
     }
 
-    private static void checkSize(List<?> items, int max) {
+    static void checkSize(List<?> items, int max) {
         if (items.size() > max) {
             throw new Refusal(
                     ErrorCode.INVALID,

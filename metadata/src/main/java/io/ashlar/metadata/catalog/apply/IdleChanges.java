@@ -1,0 +1,54 @@
+package io.ashlar.metadata.catalog.apply;
+
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.catalog.rules.IdleRule;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.ExtentFlush;
+import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
+import io.ashlar.metadata.table.Tables;
+
+/** Keeps the records of idle extents; see {@link IdleRule}. */
+final class IdleChanges {
+
+    private IdleChanges() {}
+
+    static ApplyResult recorded(Tables tables, Event.IdleExtentsRecorded e) {
+        Holder process = e.process();
+        if (tables.servers()
+                .get(process.server())
+                .filter(row -> row.nonce() == process.nonce())
+                .isEmpty()) {
+            return new ApplyResult.Stale("the process of server " + process.server() + " changed");
+        }
+        tables.table(Schema.IDLE_REPORTERS).put(process.server(), process.nonce());
+        for (ExtentFlush report : e.extents()) {
+            if (IdleRule.advances(tables, report)) {
+                tables.table(Schema.IDLE_EXTENTS).put(report.extent(), report.position().seq());
+            }
+        }
+        return new ApplyResult.Applied(new Answer.Done());
+    }
+
+    /** A coordinator of an earlier version would acknowledge writes that leave no durable trace. */
+    static void leased(Tables tables, VolumeRow volume, Holder holder) {
+        if (!IdleRule.isReporter(tables, holder)) {
+            volume.extents().forEach(extent -> forget(tables, extent));
+        }
+    }
+
+    static void forget(Tables tables, ExtentId extent) {
+        if (tables.table(Schema.IDLE_EXTENTS).get(extent).isPresent()) {
+            tables.table(Schema.IDLE_EXTENTS).remove(extent);
+        }
+    }
+
+    static void forget(Tables tables, ServerId server) {
+        if (tables.table(Schema.IDLE_REPORTERS).get(server).isPresent()) {
+            tables.table(Schema.IDLE_REPORTERS).remove(server);
+        }
+    }
+}

@@ -1,0 +1,34 @@
+package io.ashlar.metadata.catalog.apply;
+
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.Feature;
+import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.Publications.Publication;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Tables;
+import java.util.List;
+
+/** Ends the reports of lost writes when no client that can have lost them is left (P5). */
+final class LossReports {
+
+    private LossReports() {}
+
+    /**
+     * A new NVMe host that becomes the only writer fences all earlier ones. Peers below the feature
+     * level would apply this differently.
+     */
+    static void published(Tables tables, VolumeRow before, Publications next) {
+        List<Publication> writers = next.rows().stream().filter(row -> !row.readOnly()).toList();
+        if (tables.tally().level() >= Feature.IDLE_EXTENTS.peerLevel()
+                && writers.size() == 1
+                && Publications.isHost(writers.getFirst().node())
+                && before.publications().of(writers.getFirst().node()).isEmpty()) {
+            before.extents().forEach(id -> end(tables, tables.extents().get(id).orElseThrow()));
+        }
+    }
+
+    private static void end(Tables tables, ExtentRow extent) {
+        MemberChanges.lossReported(extent, extent.lossyActivations())
+                .ifPresent(next -> tables.extents().put(next.id(), next));
+    }
+}
