@@ -83,7 +83,10 @@ sub _publish {
 sub activate {
     my ($self, $snapshot) = @_;
     my $link   = $self->_link($snapshot);
-    my $device = Ashlar::Proxmox::Nvme::attach($self->_publish($snapshot)->{nvme});
+    my $target = $self->_publish($snapshot)->{nvme};
+    my $is_new = !Ashlar::Proxmox::Nvme::is_connected($target->{subsystem});
+    my $device = Ashlar::Proxmox::Nvme::attach($target);
+    Ashlar::Proxmox::Nvme::declare_new($device) if $is_new && !$snapshot;
 
     # The link may be left from an earlier disk of this name.
     make_path($link =~ s{/[^/]+\z}{}r);
@@ -92,26 +95,31 @@ sub activate {
     return $link;
 }
 
+# With 'discard', the disk's content is no longer needed, and is not flushed.
 sub deactivate {
-    my ($self, $snapshot) = @_;
+    my ($self, $snapshot, %options) = @_;
     my $own = '/publications/'
         . Ashlar::Proxmox::Api::escape(Ashlar::Proxmox::Nvme::host_nqn())
         . _query($snapshot);
+    my $durable = 1;
 
     # The publication identifies the device. The link might lead to a disk that has been renamed.
     if (my $publication = $self->_request(GET => $own, ignore => 'NOT_FOUND')) {
         Ashlar::Proxmox::Nvme::check_unused($publication->{nvme}{device});
+        $durable = Ashlar::Proxmox::Nvme::flush($publication->{nvme}) if !$snapshot && !$options{discard};
         Ashlar::Proxmox::Nvme::detach($publication->{nvme}{subsystem});
         $self->_request(DELETE => $own, ignore => 'NOT_FOUND');
     }
     unlink $self->_link($snapshot);
+    die "Ashlar: $self->{name} is deactivated, but its last writes may be lost: the flush has failed\n"
+        if !$durable;
     return;
 }
 
 sub _deactivate_with_snapshots {
-    my ($self) = @_;
+    my ($self, %options) = @_;
     $self->deactivate($_) for map { /@([\w.-]+)\z/a } glob $self->_link . '@*';
-    return $self->deactivate;
+    return $self->deactivate(undef, %options);
 }
 
 sub remove {
@@ -119,7 +127,7 @@ sub remove {
     my $volume = $self->find or return;
     die "Ashlar: $volume->{name} is protected from deletion: run 'ashlar volume unprotect $volume->{name}' first\n"
         if $volume->{deleteProtection};
-    $self->_deactivate_with_snapshots;
+    $self->_deactivate_with_snapshots(discard => 1);
 
     # Another host that sends no I/O would keep its paths to a deleted volume.
     $self->_request(DELETE => '/publications', ignore => 'NOT_FOUND') if !$volume->{rewrite};

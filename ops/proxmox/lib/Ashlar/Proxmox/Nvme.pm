@@ -8,8 +8,10 @@ use warnings;
 
 use Cwd         qw(realpath);
 use Fcntl       qw(O_EXCL O_RDONLY);
+use IO::File    ();
 use IPC::Open3  qw(open3);
 use List::Util  qw(any);
+use POSIX       qw(WNOHANG _exit);
 use Time::HiRes qw(sleep);
 
 use Ashlar::Proxmox::Files qw(read_line write_file);
@@ -18,6 +20,7 @@ use Ashlar::Proxmox::Reachability;
 my $COMMAND_SECONDS = 10;
 my $REPAIR_SECONDS  = 2;     # for the missing path of an active disk, whose server is probably down
 my $DEVICE_SECONDS  = 20;
+my $FLUSH_SECONDS   = 60;
 my $CLOSE_SECONDS   = 5;     # udev reads a disk after each writer has closed it
 my $POLL_SECONDS    = 0.1;
 my $SECTOR_BYTES    = 512;
@@ -172,6 +175,33 @@ sub check_unused {
     my ($device) = @_;
     _await($CLOSE_SECONDS, sub { !_is_open($device) })
         or die "Ashlar: $device is still in use on this host\n";
+    return;
+}
+
+sub is_connected {
+    my ($subsystem) = @_;
+    return any { $_->{subsystem} eq $subsystem } _controllers($subsystem);
+}
+
+# Closing a disk only empties the page cache, and 'qemu-img convert' does not flush.
+# Returns whether the writes are durable. A child flushes, because the call hangs while no path works.
+sub flush {
+    my ($target) = @_;
+    return 1 if subsystem_of($target->{device}) ne $target->{subsystem};
+    local $? = 0;
+    my $pid = fork // die "Ashlar: cannot fork: $!\n";
+    if (!$pid) {
+        sysopen my $disk, $target->{device}, O_RDONLY or _exit(1);
+        _exit($disk->sync ? 0 : 1);
+    }
+    return _await($FLUSH_SECONDS, sub { waitpid $pid, WNOHANG }) && !$?;
+}
+
+# Keeps the servers from reporting writes that were lost before this host had the disk.
+sub declare_new {
+    my ($device) = @_;
+    my $error = _run($COMMAND_SECONDS, qw(nvme set-feature), $device, qw(--feature-id=0xc0 --value=1));
+    warn "Ashlar: after a power cut, the first flush of $device may fail: $error\n" if $error;
     return;
 }
 

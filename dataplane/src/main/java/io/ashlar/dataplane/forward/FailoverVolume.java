@@ -61,6 +61,9 @@ public final class FailoverVolume implements AttachedVolume {
     private final UnflushedWrites unflushedWrites;
     private final PendingRequests pending = new PendingRequests(new Replies());
 
+    /** The volume's count of losses when the client attached. */
+    private final long initialLosses;
+
     /** The export as the latest route describes it. */
     private ExportInfo info;
 
@@ -118,6 +121,7 @@ public final class FailoverVolume implements AttachedVolume {
         this.unflushedWrites = unflushedWrites;
         this.route = route;
         this.mustReportLoss = route.untold();
+        this.initialLosses = route.losses();
         follow(route);
     }
 
@@ -188,6 +192,46 @@ public final class FailoverVolume implements AttachedVolume {
         } else {
             reply.done(Done.DONE);
         }
+    }
+
+    /** Needs no claim, because it changes no data and reports no loss. */
+    @Override
+    public void finalFlush(Reply<Done> reply) {
+        long mark = unflushedWrites.mark();
+        ask(
+                this::sendFinalFlush,
+                Reply.then(
+                        done -> {
+                            unflushedWrites.settle(mark);
+                            reply.done(done);
+                        },
+                        reply),
+                Kind.QUERY);
+    }
+
+    /** The coordinator takes any flush for the report of a loss, so none is sent without need. */
+    private void sendFinalFlush(AttachedVolume to, Reply<Done> reply) {
+        if (mustReportLoss || (claim != null && claim.isLossDue())) {
+            reply.failed(ErrorCode.LOST_UNFLUSHED, "unflushed writes were lost");
+        } else if (route.untold() && !unflushedWrites.outstanding()) {
+            reply.done(Done.DONE);
+        } else {
+            to.flush(reply);
+        }
+    }
+
+    @Override
+    public void declareNew() {
+        if (claim == null) {
+            lossesReported(initialLosses);
+        } else {
+            claim.told(initialLosses);
+        }
+    }
+
+    @Override
+    public void lossesReported(long losses) {
+        mustReportLoss &= route.losses() != losses;
     }
 
     /**

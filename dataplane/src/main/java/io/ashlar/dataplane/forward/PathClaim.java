@@ -174,13 +174,20 @@ final class PathClaim {
 
     private void confirm(long loss) {
         if (!over) {
-            challenge(() -> {
-                losses.told(loss);
-                if (current != null && current.entry != null) {
-                    current.entry.told(loss);
-                }
-            });
+            challenge(() -> told(loss));
         }
+    }
+
+    /** Ends the reports of this loss and of earlier ones, on all paths of the host. */
+    void told(long loss) {
+        losses.told(loss);
+        if (current != null && current.entry != null) {
+            current.entry.told(loss);
+        }
+    }
+
+    boolean isLossDue() {
+        return losses.isDue();
     }
 
     /** The path's state on one route. It ignores all events once that route is lost. */

@@ -165,7 +165,12 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
             }
             case HandshakeEffect.FindExport(String name) -> {
                 clientWaits();
-                find(name, answer(HandshakeInput.Found::new));
+                Reply<ExportInfo> found = answer(HandshakeInput.Found::new);
+                if (handshake.endsLossReports()) {
+                    service.directory().endLossReports(name, found);
+                } else {
+                    find(name, found);
+                }
             }
             case HandshakeEffect.AttachExport(String name) -> attach(name);
             case HandshakeEffect.StartTls() -> startTls();
@@ -242,6 +247,9 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         attached = Optional.of(volume);
+        if (handshake.isNewClient()) {
+            volume.declareNew();
+        }
         apply(new HandshakeInput.Attached(volume.info()));
     }
 

@@ -10,6 +10,7 @@ import io.ashlar.dataplane.nvme.protocol.ControllerLogs;
 import io.ashlar.dataplane.nvme.protocol.Identify;
 import io.ashlar.dataplane.nvme.protocol.NamespaceInfo;
 import io.ashlar.dataplane.volume.ExportInfo;
+import io.ashlar.dataplane.volume.Reply;
 import io.netty.channel.EventLoop;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -168,6 +169,24 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
         path.close();
         sizeChecks.close();
         io.close();
+    }
+
+    @Override
+    public void flush(Consumer<Boolean> reply) {
+        io.close(); // first, so that no write is acknowledged after the flush
+        path.volume()
+                .ifPresentOrElse(
+                        volume ->
+                                volume.finalFlush(
+                                        Reply.of(
+                                                _ -> reply.accept(true),
+                                                (_, _) -> reply.accept(false))),
+                        () -> reply.accept(false));
+    }
+
+    @Override
+    public boolean declareNewDevice() {
+        return path.declareNew();
     }
 
     @Override

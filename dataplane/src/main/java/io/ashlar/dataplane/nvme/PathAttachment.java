@@ -55,6 +55,7 @@ final class PathAttachment {
     private Optional<Attempt> current;
     private long sizeBytes;
     private boolean arrived;
+    private boolean everLost;
     private boolean inaccessible;
     private boolean closed;
 
@@ -84,6 +85,16 @@ final class PathAttachment {
         return current.isPresent() ? current.get().usable : Optional.empty();
     }
 
+    /**
+     * Exempts the host from the losses before this controller's start. Returns false after the
+     * first attachment has ended, because a later one may follow a loss of the host's own writes.
+     */
+    boolean declareNew() {
+        Optional<AttachedVolume> first = volume().filter(_ -> !everLost);
+        first.ifPresent(AttachedVolume::declareNew);
+        return first.isPresent();
+    }
+
     boolean isClosed() {
         return closed;
     }
@@ -108,6 +119,7 @@ final class PathAttachment {
 
     /** Detaches first, so that nothing is resent that the host repeats on another path. */
     private void lose() {
+        everLost = true;
         detach();
         if (!arrived) {
             listener.end("volume '" + name + "' is not served");

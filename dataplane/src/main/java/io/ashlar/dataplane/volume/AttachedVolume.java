@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.volume;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.netty.channel.EventLoop;
 import java.util.List;
@@ -41,6 +42,29 @@ public interface AttachedVolume {
 
     /** Makes every write that was acknowledged before, on any connection, durable (P4). */
     void flush(Reply<Done> reply);
+
+    /**
+     * Flushes for a client that is leaving and cannot be told of an error. If the client is due a
+     * report of lost writes, this fails, and the report stays due.
+     */
+    @Internal
+    default void finalFlush(Reply<Done> reply) {
+        flush(reply);
+    }
+
+    /**
+     * Declares that the client has written nothing before this attachment, so that no earlier loss
+     * is reported to it (P5).
+     */
+    @Internal
+    default void declareNew() {}
+
+    /**
+     * Tells a new attachment that the metadata counts this many losses, all of them reported. The
+     * coordinator may not know that yet.
+     */
+    @Internal
+    default void lossesReported(long losses) {}
 
     /**
      * Returns the block status of a range. The runs begin at the start of the range, but may not

@@ -51,6 +51,21 @@ public abstract class DelegatingVolume implements AttachedVolume {
     }
 
     @Override
+    public void finalFlush(Reply<Done> reply) {
+        volume.finalFlush(reply);
+    }
+
+    @Override
+    public void declareNew() {
+        volume.declareNew();
+    }
+
+    @Override
+    public void lossesReported(long losses) {
+        volume.lossesReported(losses);
+    }
+
+    @Override
     public void allocation(long offset, long length, Reply<List<Allocation>> reply) {
         volume.allocation(offset, length, reply);
     }

@@ -32,9 +32,14 @@ public final class PathLosses {
         learn(new HostLosses(loss, loss));
     }
 
+    /** Whether the next flush on this path must report a loss. */
+    public boolean isDue() {
+        return known.due() > Math.max(known.told(), reportedHere);
+    }
+
     /** Returns the loss that a completed flush must report, or 0. It then counts as reported. */
     public long report() {
-        if (known.due() <= Math.max(known.told(), reportedHere)) {
+        if (!isDue()) {
             return 0;
         }
         reportedHere = known.due();

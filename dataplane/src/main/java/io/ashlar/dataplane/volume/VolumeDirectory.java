@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.volume;
 
+import io.ashlar.common.api.Internal;
 import java.util.List;
 
 /** The volumes that a front end can export. Thread-safe; replies arrive on any thread. */
@@ -17,4 +18,14 @@ public interface VolumeDirectory {
      * client.
      */
     void attach(String name, Reply<AttachedVolume> reply);
+
+    /**
+     * Stops reporting a volume's past losses, because all earlier clients of this export have ended
+     * (protocol.md, "New clients"). Fails with {@code HELD} if a client of another export may still
+     * be due a report.
+     */
+    @Internal
+    default void endLossReports(String name, Reply<ExportInfo> reply) {
+        find(name, reply);
+    }
 }

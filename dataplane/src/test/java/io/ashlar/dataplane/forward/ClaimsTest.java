@@ -421,6 +421,46 @@ class ClaimsTest {
     // ---- lost writes ----
 
     @Test
+    void aRebootedHostIsToldOnlyOfLaterLosses() {
+        ManualPath before = local();
+        loseUnflushedWrites();
+        before.volume.detach();
+        ManualPath first = local();
+        ManualPath second = remote();
+        second.volume.declareNew();
+        settle();
+        Pair.Got<Done> clean = first.flush();
+        settle();
+        assertDone(clean);
+
+        loseUnflushedWrites();
+        second.volume.declareNew(); // too late for this loss
+        Pair.Got<Done> told = first.flush();
+        takeClaim(first);
+
+        assertFailed(ErrorCode.LOST_UNFLUSHED, told);
+    }
+
+    @Test
+    void aFinalFlushNeedsNoClaimAndDoesNotUseUpAReport() {
+        local();
+        ManualPath path = remote();
+        Pair.Got<Done> durable = new Pair.Got<>();
+        path.volume.finalFlush(durable);
+        settle();
+        assertDone(durable);
+
+        loseUnflushedWrites();
+        Pair.Got<Done> refused = new Pair.Got<>();
+        path.volume.finalFlush(refused);
+        Pair.Got<Done> told = path.flush();
+        takeClaim(path);
+
+        assertFailed(ErrorCode.LOST_UNFLUSHED, refused);
+        assertFailed(ErrorCode.LOST_UNFLUSHED, told);
+    }
+
+    @Test
     void anIdlePathDoesNotReportALossThatTheHostHasReceived() {
         ManualPath used = local();
         ManualPath idle = remote();

@@ -236,4 +236,19 @@ final class IoQueueTest {
             stalled.io.assertClosed();
         }
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aShutdownFlushesAndReportsAFailureAsFatal(boolean fails) throws IOException {
+        try (RawHost host = new RawHost(server, volume, false)) {
+            assertEquals(0, host.io.call(io(WRITE, 1, 3, 2), random(1024)).status());
+            volume.steering().failing = fails;
+
+            RawHost.configure(host.admin, 0x46_4001);
+
+            Await.until(() -> (RawHost.status(host.admin) & 0xc) == 8);
+            assertEquals(fails ? 2 : 0, RawHost.status(host.admin) & 2);
+            assertEquals(1, volume.steering().flushes.get());
+        }
+    }
 }

@@ -2,11 +2,18 @@ package io.ashlar.ops.attach;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -29,6 +36,8 @@ public final class Attachment implements AutoCloseable {
 
     private static final int O_EXCL = 0x80;
     private static final int EBUSY = -16;
+
+    private static final long FLUSH_TIMEOUT_SECONDS = 30;
 
     /**
      * The parameters of an attachment.
@@ -118,7 +127,8 @@ public final class Attachment implements AutoCloseable {
         this.driver = driver;
         List<ServerLink> links = new ArrayList<>();
         try {
-            links.add(ServerLink.first(known, wish.volume()));
+            // The driver takes these connections only for a new device, which has lost nothing.
+            links.add(ServerLink.first(known, wish.volume(), NbdHandshake::declareNewClient));
             this.first = links.getFirst().server();
             this.attached = links.getFirst().export();
             this.takenOver = connect(links);
@@ -169,7 +179,7 @@ public final class Attachment implements AutoCloseable {
                     ErrorCode.INVALID, first + " allows only one connection per client");
         }
         while (links.size() < wish.links()) {
-            links.add(ServerLink.open(first, wish.volume()));
+            links.add(ServerLink.open(first, wish.volume(), NbdHandshake::declareNewClient));
         }
         NbdDriver.Answer answer =
                 driver.attach(
@@ -301,11 +311,12 @@ public final class Attachment implements AutoCloseable {
     }
 
     /**
-     * Detaches a device, no matter which process attached it.
+     * Flushes and detaches a device, no matter which process attached it.
      *
-     * @param evenInUse whether to detach a mounted device, which loses its unsynced writes
+     * @param evenInUse whether to skip the flush and detach even a mounted device, which loses its
+     *     unsynced writes
      * @throws StorageException {@code NOT_FOUND} if nothing is attached, {@code IN_USE} if it is
-     *     mounted
+     *     mounted, {@code IO} if it was detached although the flush failed
      */
     public static void end(NbdDevice device, boolean evenInUse) {
         try (NbdDriver driver = NbdDriver.open()) {
@@ -316,8 +327,34 @@ public final class Attachment implements AutoCloseable {
                 throw new StorageException(
                         ErrorCode.IN_USE, device + " is in use: unmount it first, or add --force");
             }
+            Optional<String> failure = evenInUse ? Optional.empty() : flush(device);
             driver.detach(device);
+            if (failure.isPresent()) {
+                throw new StorageException(
+                        ErrorCode.IO,
+                        "%s is detached, but its last writes may not be durable: %s"
+                                .formatted(device, failure.get()));
+            }
         }
+    }
+
+    /** Returns the reason if the flush fails. Closing a device only empties the page cache. */
+    private static Optional<String> flush(NbdDevice device) {
+        Supplier<Optional<String>> flush =
+                () -> {
+                    try (FileChannel channel = FileChannel.open(Path.of(device.toString()))) {
+                        channel.force(true);
+                        return Optional.empty();
+                    } catch (IOException e) {
+                        return Optional.of(Reason.of(e));
+                    }
+                };
+        return CompletableFuture.supplyAsync(flush, Thread.ofPlatform().daemon()::start)
+                .completeOnTimeout(
+                        Optional.of("no server has answered the flush"),
+                        FLUSH_TIMEOUT_SECONDS,
+                        TimeUnit.SECONDS)
+                .join();
     }
 
     /** May block while the device has unwritten data and no connection. */

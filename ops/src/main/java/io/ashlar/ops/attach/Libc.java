@@ -60,6 +60,12 @@ final class Libc {
             function("poll", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT));
     private static final MethodHandle OPEN =
             function("open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT));
+    private static final MethodHandle IOCTL =
+            plain(
+                    "ioctl",
+                    FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS),
+                    Linker.Option.captureCallState("errno"),
+                    Linker.Option.firstVariadicArg(2));
     private static final MethodHandle SHUTDOWN =
             function("shutdown", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT));
     private static final MethodHandle CLOSE =
@@ -175,6 +181,17 @@ final class Libc {
         return (int)
                 make((state, arena) ->
                         (int) OPEN.invokeExact(state, arena.allocateFrom(path), flags));
+    }
+
+    static int ioctl(int descriptor, long request, byte[] argument) {
+        return (int)
+                make((state, arena) ->
+                        (int)
+                                IOCTL.invokeExact(
+                                        state,
+                                        descriptor,
+                                        request,
+                                        arena.allocateFrom(JAVA_BYTE, argument)));
     }
 
     static void shutdown(int socket) {

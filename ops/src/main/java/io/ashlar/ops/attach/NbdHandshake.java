@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 
 /**
  * The client side of the fixed newstyle NBD handshake (doc/proto.md of the NBD project). A
- * connection for the kernel's driver may use only {@link #begin} and {@link #go}, because the other
- * options change the format of replies.
+ * connection for the kernel's driver may not use TLS, structured replies or contexts, because they
+ * change the format of replies.
  */
 final class NbdHandshake {
 
@@ -88,6 +88,8 @@ final class NbdHandshake {
     private static final int GO = 7;
     private static final int STRUCTURED_REPLY = 8;
     private static final int SET_META_CONTEXT = 10;
+    private static final int NEW_CLIENT = 0x41534801;
+    private static final int CLIENTS_ENDED = 0x41534802;
 
     private static final int ACK = 1;
     private static final int INFO = 3;
@@ -127,6 +129,24 @@ final class NbdHandshake {
                     "the server does not offer TLS to NBD clients; see --nbd-tls of 'ashlar"
                             + " server'");
         }
+    }
+
+    /**
+     * Declares that this connection's client has no earlier writes. An older server refuses that,
+     * and may report a loss needlessly.
+     */
+    void declareNewClient() {
+        sendOption(NEW_CLIENT, new byte[0]);
+        var _ = reply(NEW_CLIENT);
+    }
+
+    /**
+     * Declares that all earlier clients of an export have ended. A refusal means only that a loss
+     * may be reported needlessly.
+     */
+    void declareClientsEnded(String export) {
+        sendOption(CLIENTS_ENDED, export.getBytes(StandardCharsets.UTF_8));
+        var _ = reply(CLIENTS_ENDED);
     }
 
     void structuredReplies() {

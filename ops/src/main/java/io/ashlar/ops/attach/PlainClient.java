@@ -22,7 +22,7 @@ public final class PlainClient implements AutoCloseable {
 
     private final TcpSocket socket;
 
-    private PlainClient(TcpSocket socket) {
+    PlainClient(TcpSocket socket) {
         this.socket = socket;
     }
 

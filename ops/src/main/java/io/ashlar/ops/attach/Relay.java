@@ -54,12 +54,15 @@ public final class Relay implements AutoCloseable {
     public record Target(String export, Optional<Long> volumeId) {
 
         /**
-         * Opens an export to learn its volume id.
+         * Opens an export to learn its volume id, and declares that its earlier clients have ended.
+         * Call it only before the only client of a publication starts.
          *
          * @throws StorageException {@code UNAVAILABLE}, with each server's error, if none serves it
          */
-        public static Target find(List<HostPort> servers, String export) {
-            try (ServerLink link = ServerLink.first(servers, export)) {
+        public static Target forNewClient(List<HostPort> servers, String export) {
+            try (ServerLink link =
+                    ServerLink.first(
+                            servers, export, handshake -> handshake.declareClientsEnded(export))) {
                 return new Target(export, link.export().volume());
             }
         }

@@ -6,6 +6,7 @@ import io.ashlar.common.error.StorageException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** A connection that has completed the NBD handshake and can be handed to the kernel. */
 final class ServerLink implements AutoCloseable {
@@ -37,12 +38,18 @@ final class ServerLink implements AutoCloseable {
      * @throws StorageException naming the server and the error
      */
     static ServerLink open(HostPort server, String volume) {
+        return open(server, volume, _ -> {});
+    }
+
+    /** Like {@link #open(HostPort, String)}, and first sends further options. */
+    static ServerLink open(HostPort server, String volume, Consumer<NbdHandshake> options) {
         try {
             TcpSocket socket = TcpSocket.connect(server.resolve(), GREETING_TIMEOUT);
             try {
                 NbdHandshake handshake = new NbdHandshake(socket);
                 handshake.begin();
                 socket.setTimeout(TAKEOVER_TIMEOUT);
+                options.accept(handshake);
                 NbdHandshake.Export export = handshake.go(volume);
                 socket.setTimeout(Duration.ZERO);
                 return new ServerLink(server, socket, export);
@@ -61,10 +68,15 @@ final class ServerLink implements AutoCloseable {
      * @throws StorageException {@code UNAVAILABLE}, with each server's error, if none does
      */
     static ServerLink first(List<HostPort> servers, String volume) {
+        return first(servers, volume, _ -> {});
+    }
+
+    /** Like {@link #first(List, String)}, and first sends further options. */
+    static ServerLink first(List<HostPort> servers, String volume, Consumer<NbdHandshake> options) {
         List<String> failures = new ArrayList<>();
         for (HostPort server : servers) {
             try {
-                return open(server, volume);
+                return open(server, volume, options);
             } catch (StorageException e) {
                 failures.add(e.getMessage());
             }

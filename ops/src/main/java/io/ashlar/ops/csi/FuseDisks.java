@@ -108,7 +108,7 @@ final class FuseDisks implements Disks {
         String export = Publishing.nbdExport(context);
         Path stateDir = of(volume);
         detach(volume); // clean up after an earlier attempt
-        Relay.Target target = Relay.Target.find(servers.apply(volume), export);
+        Relay.Target target = Relay.Target.forNewClient(servers.apply(volume), export);
         try {
             Files.createDirectories(stateDir);
             Files.createFile(file(stateDir));

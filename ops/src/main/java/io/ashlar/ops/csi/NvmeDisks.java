@@ -6,6 +6,7 @@ import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.NodeNqn;
 import io.ashlar.ops.csi.NvmeHost.Controller;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -79,6 +80,7 @@ final class NvmeDisks implements Disks {
         NvmeTarget target = NvmeTarget.of(context); // servers protect a read-only publication
         host.checkUsable();
         List<HostPort> addresses = addresses(volume, target);
+        boolean isNew = device(target).isEmpty();
         synchronized (lock(volume)) {
             if (!notes.read(volume).equals(Optional.of(target))) {
                 detach(volume);
@@ -94,7 +96,18 @@ final class NvmeDisks implements Disks {
             }
         }
         await(() -> device(target).isPresent(), volume, "has no device yet");
-        return device(volume, target);
+        Path device = device(volume, target);
+        if (isNew) {
+            try {
+                host.declareNew(device);
+            } catch (IOException e) {
+                LOG.warn(
+                        "volume '{}': after a power cut, its first flush may fail: {}",
+                        volume,
+                        Reason.of(e));
+            }
+        }
+        return device;
     }
 
     /**

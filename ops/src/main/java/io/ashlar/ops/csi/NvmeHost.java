@@ -7,6 +7,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SubsystemNqn;
+import io.ashlar.ops.attach.NvmeDevice;
 import java.io.IOException;
 import java.net.Proxy;
 import java.net.Socket;
@@ -35,9 +36,17 @@ final class NvmeHost {
 
         /** Fails soon unless the address accepts a connection. */
         void probe(HostPort address) throws IOException;
+
+        /** See {@link NvmeDevice#declareNew}. */
+        void declareNew(Path device) throws IOException;
     }
 
     private record LocalControl() implements Control {
+        @Override
+        public void declareNew(Path device) throws IOException {
+            NvmeDevice.declareNew(device);
+        }
+
         @Override
         public void write(Path file, String command) throws IOException {
             Files.writeString(file, command, StandardOpenOption.WRITE);
@@ -137,6 +146,11 @@ final class NvmeHost {
     /** Deletes a controller. Deleting the last one removes the device, and fails its requests. */
     void disconnect(Controller controller) {
         trigger(controller, "delete_controller");
+    }
+
+    /** Tells the servers that a device has no earlier writes. */
+    void declareNew(Path device) throws IOException {
+        control.declareNew(device);
     }
 
     /** Makes a controller read the namespace's size again. */

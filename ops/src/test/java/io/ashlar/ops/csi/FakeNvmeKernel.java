@@ -18,6 +18,9 @@ import java.util.stream.Stream;
 /** A directory that behaves like /dev and /sys of a kernel with one NVMe subsystem of Ashlar. */
 final class FakeNvmeKernel implements NvmeHost.Control {
 
+    /** The devices that were declared new, in order. */
+    final List<Path> declaredNew = new ArrayList<>();
+
     /** The IP addresses at which no server listens. */
     final Set<String> down = new HashSet<>();
 
@@ -145,5 +148,10 @@ final class FakeNvmeKernel implements NvmeHost.Control {
                 Files.delete(file);
             }
         }
+    }
+
+    @Override
+    public void declareNew(Path device) {
+        declaredNew.add(device);
     }
 }

@@ -304,4 +304,11 @@ class NvmeDisksTest {
         assertThrows(CallFailure.class, () -> disks.attach("db", Map.of("export", "db:1"), false));
         assertThrows(CallFailure.class, () -> Publishing.nbdExport(CONTEXT));
     }
+
+    @Test
+    void onlyADeviceThatDidNotExistIsDeclaredNew() {
+        attach();
+        newProcess().attach("db", CONTEXT, false);
+        assertEquals(List.of(device), kernel.declaredNew);
+    }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.nbd.protocol;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.nbd.protocol.HandshakeEffect.AttachExport;
 import io.ashlar.dataplane.nbd.protocol.HandshakeEffect.BeginTransmission;
@@ -12,6 +13,7 @@ import io.ashlar.dataplane.volume.ExportInfo;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -42,6 +44,7 @@ public final class Handshake {
     private boolean encrypted;
     private boolean fixed;
     private boolean zeroes;
+    private boolean newClient;
     private int options;
     private int mostListed;
     private Dialect dialect = Dialect.SIMPLE;
@@ -86,6 +89,19 @@ public final class Handshake {
         return !(pending instanceof PendingQuery.None);
     }
 
+    /** Returns whether the client has declared that it has no earlier writes. */
+    @Internal
+    public boolean isNewClient() {
+        return newClient;
+    }
+
+    /** Returns whether the pending {@link FindExport} must also end the volume's loss reports. */
+    @Internal
+    public boolean endsLossReports() {
+        return pending instanceof PendingQuery.Export(int code, _)
+                && code == OptionCode.CLIENTS_ENDED;
+    }
+
     /** Applies an input, and returns the effects to perform in order. */
     public List<HandshakeEffect> apply(HandshakeInput input) {
         return switch (input) {
@@ -128,6 +144,8 @@ public final class Handshake {
             case OptionCode.INFO, OptionCode.GO -> whole ? infoOrGo(code, data) : tooBig(code);
             case OptionCode.STRUCTURED_REPLY -> structuredReply(data);
             case OptionCode.EXTENDED_HEADERS -> extendedHeaders(data);
+            case OptionCode.NEW_CLIENT -> newClient(data);
+            case OptionCode.CLIENTS_ENDED -> whole ? clientsEnded(data) : tooBig(code);
             case OptionCode.LIST_META_CONTEXT -> whole ? metaContext(code, data) : tooBig(code);
             case OptionCode.SET_META_CONTEXT -> {
                 contexts = List.of(); // even if this option fails
@@ -232,6 +250,28 @@ public final class Handshake {
         return List.of(ack(code));
     }
 
+    private List<HandshakeEffect> newClient(byte[] data) {
+        if (data.length > 0) {
+            return refuse(
+                    OptionCode.NEW_CLIENT, OptionReply.ERR_INVALID, "NEW_CLIENT takes no data");
+        }
+        newClient = true;
+        return List.of(ack(OptionCode.NEW_CLIENT));
+    }
+
+    private List<HandshakeEffect> clientsEnded(byte[] data) {
+        int code = OptionCode.CLIENTS_ENDED;
+        String name = Text.decode(ByteBuffer.wrap(data), data.length).orElse("");
+        if (name.isEmpty()) {
+            return refuse(code, OptionReply.ERR_INVALID, "CLIENTS_ENDED needs an export name");
+        }
+        if (access.apply(name) != Access.READ_WRITE) {
+            return refuse(code, OptionReply.ERR_POLICY, "not allowed to write to '" + name + "'");
+        }
+        pending = new PendingQuery.Export(code, new ExportRequest(name, Set.of()));
+        return List.of(new FindExport(name));
+    }
+
     private List<HandshakeEffect> metaContext(int code, byte[] data) {
         if (dialect == Dialect.SIMPLE) {
             return refuse(code, OptionReply.ERR_INVALID, "negotiate STRUCTURED_REPLY first");
@@ -263,7 +303,10 @@ public final class Handshake {
     private List<HandshakeEffect> found(ExportInfo export) {
         return switch (answered()) {
             case PendingQuery.Export(int code, ExportRequest request) ->
-                    List.of(send(code, export, request));
+                    List.of(
+                            code == OptionCode.CLIENTS_ENDED
+                                    ? ack(code)
+                                    : send(code, export, request));
             case PendingQuery.Contexts(int code, ContextRequest request) ->
                     contexts(code, request, export);
             case PendingQuery other ->

@@ -17,5 +17,14 @@ public final class OptionCode {
     public static final int SET_META_CONTEXT = 10;
     public static final int EXTENDED_HEADERS = 11;
 
+    /**
+     * Ashlar's own option: the client of this connection has no earlier writes (nbd.md, "New
+     * clients").
+     */
+    static final int NEW_CLIENT = 0x41534801;
+
+    /** Ashlar's own option: all earlier clients of the export that it names have ended. */
+    static final int CLIENTS_ENDED = 0x41534802;
+
     private OptionCode() {}
 }

@@ -23,6 +23,21 @@ public final class AdminCommands {
         /** The host has reset the controller or shut it down. */
         void stopped();
 
+        /**
+         * The host shuts the controller down. Passes to {@code reply} whether its writes are
+         * durable. {@link #stopped} follows.
+         */
+        default void flush(Consumer<Boolean> reply) {
+            reply.accept(true);
+        }
+
+        /**
+         * The host cannot have lost writes before it connected. Returns whether that is accepted.
+         */
+        default boolean declareNewDevice() {
+            return false;
+        }
+
         /** Returns the data structure of an Identify command, or empty if it is not supported. */
         Optional<byte[]> identify(int structure, long namespace);
 
@@ -79,7 +94,7 @@ public final class AdminCommands {
     public AdminCommands(Subsystem subsystem, Completer completer, Duration keepAlive) {
         this.subsystem = subsystem;
         this.completer = completer;
-        this.properties = new Properties(subsystem::enabled, subsystem::stopped);
+        this.properties = new Properties(subsystem);
         this.events = new AsyncEvents(completer);
         this.features = new Features(subsystem, events, keepAlive);
     }

@@ -20,6 +20,9 @@ final class Features {
     private static final int KEEP_ALIVE_TIMER = 0x0f;
     private static final int HOST_BEHAVIOR = 0x16;
 
+    /** Vendor specific. The value 1 declares that the host has just created its block device. */
+    private static final int NEW_DEVICE = 0xc0;
+
     private static final int HOST_BEHAVIOR_BYTES = 512;
     private static final int ALL_SENSORS = 0xf;
     private static final Completion INVALID = Completion.of(Status.INVALID_FIELD);
@@ -75,6 +78,7 @@ final class Features {
         long value = command.dword(11);
         return switch (command.bits(10, 0, 8)) {
             case ARBITRATION -> done(() -> arbitration = value & 0xffff_ff07L);
+            case NEW_DEVICE -> value == 1 && subsystem.declareNewDevice() ? Completion.OK : INVALID;
             // There is only power state 0.
             case POWER_MANAGEMENT ->
                     command.bits(11, 0, 5) == 0 ? done(() -> power = value & 0xff) : INVALID;

@@ -19,21 +19,20 @@ final class Properties {
     private static final int SHUTDOWN = 3 << 14;
     private static final int READY = 1;
     private static final int FATAL = 2;
+    private static final int SHUTDOWN_OCCURRING = 1 << 2;
     private static final int SHUTDOWN_COMPLETE = 2 << 2;
 
-    private final Runnable enabled;
-    private final Runnable stopped;
+    private final AdminCommands.Subsystem subsystem;
     private long configuration;
     private int status;
     private boolean over;
 
     /**
-     * Creates the properties of a disabled controller. Each callback runs at most once: a host that
-     * has reset or shut down a controller must connect a new one.
+     * Creates the properties of a disabled controller. It is enabled and stopped at most once: a
+     * host that has reset or shut down a controller must connect a new one.
      */
-    Properties(Runnable enabled, Runnable stopped) {
-        this.enabled = enabled;
-        this.stopped = stopped;
+    Properties(AdminCommands.Subsystem subsystem) {
+        this.subsystem = subsystem;
     }
 
     /** Tells the host, which polls for it, that the enabled controller accepts commands. */
@@ -76,23 +75,40 @@ final class Properties {
         boolean enable = (next & ENABLE) != 0;
         configuration = next;
         if ((next & SHUTDOWN) != 0) {
-            status |= SHUTDOWN_COMPLETE;
-            stop();
+            shutDown();
         } else if (wasEnabled && !enable) {
             status = 0;
             stop();
         } else if (enable && over) {
             status |= FATAL;
         } else if (enable && !wasEnabled) {
-            enabled.run();
+            subsystem.enabled();
         }
         return Completion.OK;
+    }
+
+    /**
+     * The host polls until the shutdown is complete, and may then assume that its writes are
+     * durable.
+     */
+    private void shutDown() {
+        if (isReady()) {
+            over = true;
+            status |= SHUTDOWN_OCCURRING;
+            subsystem.flush(durable -> {
+                status = (status & ~SHUTDOWN_OCCURRING) | SHUTDOWN_COMPLETE | (durable ? 0 : FATAL);
+                subsystem.stopped();
+            });
+        } else if ((status & SHUTDOWN_OCCURRING) == 0) {
+            status |= SHUTDOWN_COMPLETE;
+            stop();
+        }
     }
 
     private void stop() {
         if (!over) {
             over = true;
-            stopped.run();
+            subsystem.stopped();
         }
     }
 }

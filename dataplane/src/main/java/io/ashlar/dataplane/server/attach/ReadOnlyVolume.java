@@ -51,6 +51,11 @@ public class ReadOnlyVolume extends DelegatingVolume {
         reply.done(Done.DONE);
     }
 
+    @Override
+    public void finalFlush(Reply<Done> reply) {
+        flush(reply);
+    }
+
     /** This client has no writes that could wait. */
     @Override
     public void onWritesWait(Runnable action) {}

@@ -53,6 +53,11 @@ final class SingleReplyVolume extends DelegatingVolume {
     }
 
     @Override
+    public void finalFlush(Reply<Done> reply) {
+        super.finalFlush(new Once<>(reply));
+    }
+
+    @Override
     public void allocation(long offset, long length, Reply<List<Allocation>> reply) {
         super.allocation(offset, length, new Once<>(reply));
     }

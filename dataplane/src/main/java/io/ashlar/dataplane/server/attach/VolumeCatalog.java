@@ -178,6 +178,16 @@ public final class VolumeCatalog implements VolumeDirectory {
                                         view -> attach(name, view, restricted(name, view, reply))));
     }
 
+    /** Attaches first, because only a takeover discovers a loss. */
+    @Override
+    public void endLossReports(String name, Reply<ExportInfo> reply) {
+        attach(
+                name,
+                Reply.then(
+                        volume -> new LossDismissal(client, publication(name)).run(volume, reply),
+                        reply));
+    }
+
     private static String volume(String name) {
         return PublishedName.of(name).map(PublishedName::volume).orElse(name);
     }

@@ -5,6 +5,7 @@ import io.ashlar.dataplane.shard.Placements;
 import io.ashlar.dataplane.shard.Shard;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.time.Duration;
@@ -33,7 +34,19 @@ public final class VolumeOpener {
      *
      * @param publication the number of the client's publication; 0 for none
      */
-    void attach(VolumeView view, long publication, Reply<AttachedVolume> reply) {
+    void attach(VolumeView view, long publication, Reply<AttachedVolume> client) {
+        Reply<AttachedVolume> reply =
+                Reply.then(
+                        volume -> {
+                            if (view.extents().stream().noneMatch(ExtentRow::lossUntold)) {
+                                volume.lossesReported(
+                                        view.extents().stream()
+                                                .mapToLong(ExtentRow::lossyActivations)
+                                                .sum());
+                            }
+                            client.done(volume);
+                        },
+                        client);
         Shard shard = placements.of(view.volume().id());
         shard.execute(() -> {
             if (shard.reaches(view.volume().id())) {

@@ -381,4 +381,19 @@ class HandshakeTest {
         }
         assertEquals(expected, single.hex());
     }
+
+    @Test
+    void onlyAWriterMayEndTheLossReportsOfAnExport() {
+        Dialogue dialogue = Dialogue.plain();
+        for (String name : List.of("vol", "ro", "secret", "")) {
+            dialogue.option(OptionCode.CLIENTS_ENDED, Text.encode(name));
+        }
+        assertEquals(
+                List.of(
+                        OptionReply.ACK,
+                        OptionReply.ERR_POLICY,
+                        OptionReply.ERR_POLICY,
+                        OptionReply.ERR_INVALID),
+                dialogue.answers().stream().map(Dialogue.Answer::kind).toList());
+    }
 }
