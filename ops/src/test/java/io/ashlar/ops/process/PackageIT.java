@@ -135,7 +135,7 @@ class PackageIT {
                 Duration.ofMinutes(10),
                 "sh",
                 "-c",
-                "lintian --fail-on=error,warning $0 target/ashlar-nvme_*.deb target/ashlar-proxmox_*.deb target/ashlar-cinder_*.deb",
+                "lintian --fail-on=error,warning $0 target/ashlar-nvme_*.deb target/ashlar-proxmox_*.deb target/ashlar-cinder_*.deb target/ashlar-libvirt_*.deb",
                 DebianPackage.current().toString(),
                 DebianPackage.ofNvmeHosts().toString());
     }
