@@ -80,10 +80,9 @@ def protects_a_snapshot(host: Host, volume: Publication, disk: str) -> None:
     host.disconnect(snapshot)
 
 
-def lose_unflushed_writes(stage: Stage, host: Host, volume: Publication, disk: str) -> None:
+def cut_power(stage: Stage) -> None:
     """A server treats a replaced log file like a reboot: unflushed writes may be missing."""
     cluster = stage.cluster
-    host.do(f"dd if=/dev/urandom of={disk} bs=4096 seek=1 count=1 oflag=direct conv=notrunc")
     cluster.freeze(*cluster.servers)  # none may react to the end of another
     for server in cluster.servers:
         stage.kill(server)
@@ -91,9 +90,14 @@ def lose_unflushed_writes(stage: Stage, host: Host, volume: Publication, disk: s
         run("cp", log, log.with_name("copy"))
         log.with_name("copy").replace(log)
     cluster.restart(*cluster.servers)
+
+
+def lose_unflushed_writes(stage: Stage, host: Host, volume: Publication, disk: str) -> None:
+    host.do(f"dd if=/dev/urandom of={disk} bs=4096 seek=1 count=1 oflag=direct conv=notrunc")
+    cut_power(stage)
     host.await_paths(volume, 3)
     host.expect_block(disk, 0, "B")
-    cluster.await_in_sync(volume.name)
+    stage.cluster.await_in_sync(volume.name)
 
 
 def reports_the_loss(stage: Stage, host: Host, volume: Publication, disk: str) -> None:

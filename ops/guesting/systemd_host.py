@@ -37,7 +37,8 @@ class Machine:
     host: Host
 
     def __init__(self, stage: Stage, scratch: pathlib.Path, memory: int,
-                 disks: Sequence[pathlib.Path]) -> None:
+                 disks: Sequence[pathlib.Path], modules: tuple[str, ...]) -> None:
+        self._modules = nvme_parts.MODULES + modules
         self._disks = [word for disk in disks
                        for word in ("-drive", f"file={disk},if=virtio,format=raw")]
         self._stage, self._scratch, self._memory = stage, scratch, memory
@@ -56,7 +57,7 @@ class Machine:
         files = [(parts.HERE / name, f"/test/{name}") for name in ("nvme.sh", "systemd.sh")]
         guest = Guest(
             logs, memory=self._memory, extra=[(scratch / "test", "/test"), *files],
-            linux=nvme_parts.kernel(stage.kernel), modules=nvme_parts.MODULES,
+            linux=nvme_parts.kernel(stage.kernel), modules=self._modules,
             devices=("-netdev", f"tap,id=net,ifname={tap},script=no,downscript=no",
                      "-device", "virtio-net-pci,netdev=net", "-device", "virtio-rng-pci",
                      "-drive", f"file={scratch / 'root.qcow2'},if=virtio,cache=unsafe",
@@ -116,10 +117,11 @@ class Machine:
 
 
 @contextlib.contextmanager
-def booted(stage: Stage, memory: int = 512,
-           disks: Sequence[pathlib.Path] = ()) -> Iterator[Machine]:
+def booted(stage: Stage, memory: int = 512, disks: Sequence[pathlib.Path] = (),
+           modules: tuple[str, ...] = ()) -> Iterator[Machine]:
     with (tempfile.TemporaryDirectory(prefix="ashlar-guest-") as scratch,
-          contextlib.closing(Machine(stage, pathlib.Path(scratch), memory, disks)) as machine):
+          contextlib.closing(
+              Machine(stage, pathlib.Path(scratch), memory, disks, modules)) as machine):
         machine.boot()
         yield machine
 

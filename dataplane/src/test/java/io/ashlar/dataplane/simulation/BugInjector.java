@@ -105,6 +105,16 @@ interface BugInjector {
         at.arrive(reply);
     }
 
+    /** Whether a process promises to sync the first change of an idle extent. */
+    default boolean announces(boolean syncs) {
+        return syncs;
+    }
+
+    /** A coordinator reports an idle extent. */
+    default void idle(RetriedCommand report) {
+        report.begin();
+    }
+
     /** A client's connection switches to another route. */
     default Route route(ClientConnection to, Route found) {
         return found;

@@ -2,6 +2,7 @@ package io.ashlar.dataplane.simulation;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ExtentId;
+import io.ashlar.dataplane.journal.JournalRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,8 +19,11 @@ final class P5LossIsTold implements Checker {
 
     private static final String NAME = "P5 loss is told";
 
-    /** A write whose acknowledgement the client has seen, and when that was. */
-    private record Unflushed(Client client, ExtentId extent, long at) {}
+    /**
+     * A write whose acknowledgement the client has seen, when that was, and an upper bound of its
+     * seq.
+     */
+    private record Unflushed(Client client, ExtentId extent, long at, long seq) {}
 
     /** A client's flush, and the connection on which it was sent. */
     private record Asked(long connection, long at) {}
@@ -41,6 +45,9 @@ final class P5LossIsTold implements Checker {
     private final List<Flushed> flushed = new ArrayList<>();
     private final Map<Attempt, Asked> flushes = new HashMap<>();
     private final Map<Client, Owed> owed = new HashMap<>();
+
+    /** The highest seq that any mirror has appended since the last loss. */
+    private final Map<ExtentId, Long> highestSeq = new HashMap<>();
 
     P5LossIsTold(World world) {
         this.world = world;
@@ -114,13 +121,29 @@ final class P5LossIsTold implements Checker {
             int last = change.first() + change.units() - 1;
             for (int unit : new int[] {change.first(), last}) {
                 ExtentId extent = world.extents().get(unit / world.setup().extentUnits());
-                unflushed.add(new Unflushed(client, extent, world.history().tick()));
+                unflushed.add(
+                        new Unflushed(
+                                client,
+                                extent,
+                                world.history().tick(),
+                                highestSeq.getOrDefault(extent, 0L)));
             }
         }
     }
 
     @Override
+    public void appended(ModelMirror mirror, JournalRecord record) {
+        highestSeq.merge(world.extentOf(mirror.id()), mirror.last().seq(), Math::max);
+    }
+
+    @Override
     public void lost(ExtentId extent) {
+        long kept = world.row(extent).history().getLast().firstSeq() - 1;
+        highestSeq.put(extent, kept);
+        if (!world.row(extent).lossUntold()) {
+            // The extent counts as idle, which is right only for the writes that it has kept.
+            unflushed.removeIf(write -> write.extent().equals(extent) && write.seq() <= kept);
+        }
         for (Unflushed write : Set.copyOf(unflushed)) {
             if (write.extent().equals(extent)) {
                 long epoch = world.row(extent).history().getLast().epoch();

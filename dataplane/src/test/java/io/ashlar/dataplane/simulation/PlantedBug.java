@@ -120,6 +120,13 @@ enum PlantedBug {
     LOST_COPIED_AS_HOLE("P10: a lost version is copied as a hole", DamageBugs.LostAsHole::new),
     OLD_VERSIONS_NOT_REPAIRED("P10: the scrub repairs no old version", DamageBugs.NotScrubbed::new),
     REPAIR_OVERTAKEN("H16: repaired versions leave the ordered stream", DamageBugs.LateRepair::new),
+    FIRST_CHANGE_NOT_SYNCED(
+            "H41: a write to an idle extent leaves no durable trace",
+            LossBugs.FirstChangeNotSynced::new),
+    SURVIVOR_COUNTS_AS_NEW(
+            "P5: a client that reconnects is not told of its loss", LossBugs.SurvivorIsNew::new),
+    IDLE_VOLUME_REPORTS_LOSS(
+            "P5: a flushed, idle volume reports a loss", LossBugs.IdleNotRecorded::new),
     HEALTH_TRUSTS_SUSPECTS(
             "health: a mirror that lost power counts as a copy", HealthBugs.NoSuspects::new),
     HEALTH_IGNORES_SPACE(

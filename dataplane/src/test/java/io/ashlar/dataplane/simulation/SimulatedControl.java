@@ -21,10 +21,14 @@ final class SimulatedControl implements ControlPlane {
 
     private final ServerProcess process;
     private final World world;
+    private final boolean recordsIdleExtents;
+    private boolean mustAnnounce;
 
     SimulatedControl(ServerProcess process) {
         this.process = process;
         this.world = process.server().world();
+        this.recordsIdleExtents = world.recordsIdleExtents();
+        this.mustAnnounce = world.injector().announces(recordsIdleExtents);
     }
 
     @Override
@@ -46,7 +50,36 @@ final class SimulatedControl implements ControlPlane {
     }
 
     @Override
+    public boolean recordsIdleExtents() {
+        return recordsIdleExtents;
+    }
+
+    @Override
+    public void idle(ExtentFlush flush) {
+        world.injector().idle(recordIdle(List.of(flush), _ -> {}));
+    }
+
+    private RetriedCommand recordIdle(List<ExtentFlush> extents, Consumer<Answer> then) {
+        return new RetriedCommand(
+                process, new Command.RecordIdleExtents(process.holder(), extents), then);
+    }
+
+    @Override
     public void acquire(VolumeId volume, Consumer<Answer> answer) {
+        if (mustAnnounce) {
+            recordIdle(
+                            List.of(),
+                            given -> {
+                                mustAnnounce = !(given instanceof Answer.Done);
+                                requestLease(volume, answer);
+                            })
+                    .begin();
+        } else {
+            requestLease(volume, answer);
+        }
+    }
+
+    private void requestLease(VolumeId volume, Consumer<Answer> answer) {
         Command command = new Command.AcquireLease(volume, process.holder(), false);
         new RetriedCommand(process, command, given -> answer.accept(withOrigin(given))).begin();
     }

@@ -55,6 +55,7 @@ final class World {
     private final Snapshotter snapshotter;
     private long completed;
     private boolean calm;
+    private boolean downgraded;
     private boolean checkingHealth;
     private OptionalLong leaseFollowedAt = OptionalLong.empty();
     private boolean allIsWell;
@@ -127,6 +128,19 @@ final class World {
         extents.addAll(volume.extents());
         locations.putAll(view.locations());
         workloads.put(volume, new Workload(volume, rng.split()));
+    }
+
+    /**
+     * Whether processes that start now report idle extents. Their syncs leave less unflushed data
+     * for faults to hit, so not all runs have them.
+     */
+    boolean recordsIdleExtents() {
+        return seed % 5 < 2 && !downgraded;
+    }
+
+    /** Makes the processes that start from now on behave like an earlier version, or not. */
+    void downgraded(boolean yes) {
+        downgraded = yes;
     }
 
     IdlePeriod idlePeriod() {
