@@ -3,9 +3,9 @@ package io.ashlar.ops.replication;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.model.UnreadableRange;
 import io.ashlar.metadata.model.replication.GroupHealth;
 import io.ashlar.metadata.model.replication.GroupRole;
+import io.ashlar.metadata.model.replication.LostRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -22,14 +22,14 @@ final class ReplicaRepair {
     /** For this long after a transfer, the servers may still report the blocks that it replaced. */
     private static final long REPORT_DELAY_MILLIS = 15_000;
 
-    private Set<UnreadableRange> fetching = Set.of();
-    private Set<UnreadableRange> attempted = Set.of();
+    private Set<LostRange> fetching = Set.of();
+    private Set<LostRange> attempted = Set.of();
     private long attemptedMillis;
     private boolean attemptedForPromotion;
 
     /** Whether a transfer is needed even if the primary has not changed. */
     boolean isDue(ReplicationGroups.Found group) {
-        List<UnreadableRange> lost = group.view().health().lost();
+        List<LostRange> lost = group.view().health().lost();
         return !lost.isEmpty()
                 && (!attempted.containsAll(lost)
                         || (!awaitsReports(group)
@@ -66,7 +66,7 @@ final class ReplicaRepair {
      */
     List<ChangeList> ranges(
             ReplicationGroups.Found group, PointCopy.Side source, ReplicaVolumes data) {
-        List<UnreadableRange> lost = group.view().health().lost();
+        List<LostRange> lost = group.view().health().lost();
         List<ChangeList> lists = new ArrayList<>();
         for (VolumeId volume : group.row().volumes()) {
             int index = lists.size();
@@ -92,7 +92,7 @@ final class ReplicaRepair {
         return lists;
     }
 
-    private static boolean canRead(PointCopy.Side source, int volume, UnreadableRange range) {
+    private static boolean canRead(PointCopy.Side source, int volume, LostRange range) {
         long length = Math.min(range.length(), source.marks().sizes().get(volume) - range.offset());
         try {
             return length <= 0

@@ -10,12 +10,12 @@ import io.ashlar.metadata.model.FailureTolerance;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.SnapshotRow;
-import io.ashlar.metadata.model.UnreadableRange;
 import io.ashlar.metadata.model.Verdict;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.replication.LostRange;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -67,7 +67,7 @@ final class Examination {
     }
 
     private void addLostBlocks(List<VolumeFault> faults) {
-        List<UnreadableRange> lost = health.lost().of(volume);
+        List<LostRange> lost = health.lost().of(volume);
         if (!lost.isEmpty() || health.hasUnreadableBlock(volume.id())) {
             faults.add(
                     VolumeFault.of(

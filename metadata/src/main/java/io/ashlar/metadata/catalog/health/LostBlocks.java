@@ -13,8 +13,8 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
-import io.ashlar.metadata.model.UnreadableRange;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.replication.LostRange;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -38,7 +38,7 @@ final class LostBlocks {
 
     private final TablesView tables;
     private final Map<VolumeId, List<Damaged>> volumes = new TreeMap<>();
-    private final Map<SnapshotKey, List<UnreadableRange>> examined = new HashMap<>();
+    private final Map<SnapshotKey, List<LostRange>> examined = new HashMap<>();
 
     LostBlocks(TablesView tables, LeaderView leader, MirrorStates states) {
         this.tables = tables;
@@ -73,12 +73,12 @@ final class LostBlocks {
     }
 
     /** Returns the lost ranges of a volume's present content, in order. None crosses a page. */
-    List<UnreadableRange> of(VolumeRow volume) {
+    List<LostRange> of(VolumeRow volume) {
         return volume.deleted() ? List.of() : ranges(volume.id(), _ -> DamagedPage.CURRENT);
     }
 
     /** Returns the lost ranges of a snapshot, without those that it inherits. */
-    List<UnreadableRange> of(SnapshotRow snapshot) {
+    List<LostRange> of(SnapshotRow snapshot) {
         return examined.computeIfAbsent(
                 snapshot.key(),
                 _ ->
@@ -99,8 +99,8 @@ final class LostBlocks {
                 : List.of();
     }
 
-    private List<UnreadableRange> ranges(VolumeId id, IntToLongFunction seqOfExtent) {
-        List<UnreadableRange> ranges = new ArrayList<>();
+    private List<LostRange> ranges(VolumeId id, IntToLongFunction seqOfExtent) {
+        List<LostRange> ranges = new ArrayList<>();
         for (Damaged damaged : volumes.getOrDefault(id, List.of())) {
             VolumeRow volume = tables.volumes().get(id).orElseThrow();
             int index = damaged.extent.index();
@@ -131,21 +131,21 @@ final class LostBlocks {
     }
 
     private static void addRuns(
-            VolumeRow volume, long pageOffset, BitSet lost, List<UnreadableRange> ranges) {
+            VolumeRow volume, long pageOffset, BitSet lost, List<LostRange> ranges) {
         int first = lost.nextSetBit(0);
         while (first >= 0) {
             int end = lost.nextClearBit(first);
             long offset = pageOffset + (long) first * Blocks.SIZE;
             long length = Math.min((long) (end - first) * Blocks.SIZE, volume.sizeBytes() - offset);
             if (length > 0) {
-                ranges.add(new UnreadableRange(volume.id(), offset, length, false));
+                ranges.add(new LostRange(volume.id(), offset, length));
             }
             first = lost.nextSetBit(end);
         }
     }
 
     /** Names the first of some ranges, and counts the others. */
-    static String describe(List<UnreadableRange> ranges) {
+    static String describe(List<LostRange> ranges) {
         int more = ranges.size() - 1;
         return "%s at offset %s%s"
                 .formatted(

@@ -9,8 +9,8 @@ import io.ashlar.metadata.model.FailureTolerance;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
-import io.ashlar.metadata.model.UnreadableRange;
 import io.ashlar.metadata.model.VolumeFault;
+import io.ashlar.metadata.model.replication.LostRange;
 import io.ashlar.metadata.table.TablesView;
 import java.util.HashMap;
 import java.util.List;
@@ -101,7 +101,7 @@ final class Parents {
     }
 
     private Dependency damage(SnapshotRow snapshot, String name) {
-        List<UnreadableRange> ranges = lost.of(snapshot);
+        List<LostRange> ranges = lost.of(snapshot);
         return ranges.isEmpty()
                 ? Dependency.NONE
                 : new Dependency(

@@ -3,10 +3,10 @@ package io.ashlar.metadata.catalog.health;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.model.ServerState;
-import io.ashlar.metadata.model.UnreadableRange;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.replication.GroupHealth;
 import io.ashlar.metadata.model.replication.GroupRole;
+import io.ashlar.metadata.model.replication.LostRange;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
@@ -54,7 +54,7 @@ public final class ReplicationHealth {
                 lost(row), row.state().role().offers() ? "" : outage(row), unreported);
     }
 
-    List<UnreadableRange> lost(ReplicationRow row) {
+    List<LostRange> lost(ReplicationRow row) {
         LostBlocks lost = health.lost();
         if (row.volumes().stream().noneMatch(lost.candidates()::contains)) {
             return List.of();

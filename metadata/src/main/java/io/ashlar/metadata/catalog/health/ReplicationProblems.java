@@ -2,9 +2,9 @@ package io.ashlar.metadata.catalog.health;
 
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.HoldRow;
+import io.ashlar.metadata.model.KeptPoint;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.SnapshotRow;
-import io.ashlar.metadata.model.replication.KeptPoint;
 import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.table.Schema;

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model.replication;
 
-import io.ashlar.metadata.model.UnreadableRange;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,7 +12,7 @@ import java.util.Optional;
  * @param unreported whether the leader lacks a report from a live server, so that {@code lost} may
  *     be incomplete
  */
-public record GroupHealth(List<UnreadableRange> lost, String outage, boolean unreported) {
+public record GroupHealth(List<LostRange> lost, String outage, boolean unreported) {
 
     public static final int MAX_LOST = 1024;
 

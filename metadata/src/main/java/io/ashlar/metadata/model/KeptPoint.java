@@ -1,9 +1,6 @@
-package io.ashlar.metadata.model.replication;
+package io.ashlar.metadata.model;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.ashlar.metadata.model.HoldRow;
-import io.ashlar.metadata.model.SnapshotKey;
+import io.ashlar.common.api.Internal;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -12,11 +9,15 @@ import java.util.stream.Stream;
  * its first snapshot, which keeps all its snapshots. The id of the hold follows from its reason, so
  * placing it can be repeated.
  */
+@Internal
 public enum KeptPoint {
     /** The primary may have lost writes. Each such loss keeps one point. */
     LOST_WRITES("the last point before the primary was overridden or rolled back"),
     /** The primary cannot read some blocks. That lasts, so only the first point is kept. */
     LOST_BLOCKS("a point from before blocks of the primary became unreadable");
+
+    /** Has the UUID version 8, so no random id begins with it. */
+    private static final long ID_PREFIX = 0x6b657074_0000_8000L;
 
     private final String description;
 
@@ -30,12 +31,9 @@ public enum KeptPoint {
     }
 
     private UUID id(SnapshotKey first) {
-        String key =
-                name()
-                        + "/"
-                        + first.volume().value()
-                        + (this == LOST_WRITES ? "/" + first.snapshot().value() : "");
-        return UUID.nameUUIDFromBytes(key.getBytes(UTF_8));
+        return this == LOST_WRITES
+                ? new UUID(ID_PREFIX, first.snapshot().value())
+                : new UUID(ID_PREFIX + 1, first.volume().value());
     }
 
     /** Whether a hold was placed for one of these reasons. */
