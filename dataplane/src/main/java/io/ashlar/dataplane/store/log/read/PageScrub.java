@@ -12,6 +12,7 @@ import io.ashlar.dataplane.store.log.state.MirrorState;
 import io.ashlar.dataplane.store.log.state.StoredPage;
 import io.ashlar.dataplane.store.log.task.IoTask;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -172,7 +173,14 @@ final class PageScrub implements IoTask {
                 versions.computeIfAbsent(i, _ -> new HashSet<>()).add(one.read.seq(i));
             }
         }
-        known.scrubbed(mirror, page, versions);
+        try {
+            known.scrubbed(mirror, page, versions);
+        } catch (UncheckedIOException e) {
+            LOG.warn(
+                    "device {}: cannot read the block map of a bad block",
+                    device.superblock.device(),
+                    e);
+        }
         reply.accept(
                 bad.isEmpty()
                         ? new StoreAnswer.Verified(bytes)
