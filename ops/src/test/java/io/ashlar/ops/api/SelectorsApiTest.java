@@ -1,6 +1,7 @@
 package io.ashlar.ops.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -15,6 +16,26 @@ import org.junit.jupiter.api.io.TempDir;
 class SelectorsApiTest {
     private static final String SET =
             "POST /v1/backup-selectors {'labels':{'tier':'gold'},'store':'main','period':'1d','keep':{'daily':7},'drillPeriod':'1w'}";
+
+    @Test
+    void aCloneSaysThatItLacksItsParentsLabels(@TempDir Path store) {
+        try (TestApi api = new TestApi(store)) {
+            api.createWithSnapshot("db");
+            api.admin.send("PATCH /v1/volumes/db/labels {'set':{'tier':'gold'}}").expect(200);
+
+            assertTrue(
+                    api.admin
+                            .send("POST /v1/volumes/db/clone {'name':'a'}")
+                            .expect(201)
+                            .has("warning"));
+            assertFalse(
+                    api.admin
+                            .send(
+                                    "POST /v1/volumes/db/snapshots/s/clone {'name':'b','labels':{'tier':'test'}}")
+                            .expect(201)
+                            .has("warning"));
+        }
+    }
 
     @Test
     void aTenantCannotDisplaceTheOperatorsBackupsWithExtraRuns(@TempDir Path store) {

@@ -10,6 +10,7 @@ import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumePolicy;
@@ -144,11 +145,7 @@ final class SnapshotRoutes {
                                 "cloneSnapshot",
                                 CHANGE_VOLUMES,
                                 "Creates a volume from a snapshot. It inherits the parent's policy.")
-                        .answers(
-                                201,
-                                NewClone.class,
-                                Volume.class,
-                                (call, wanted) -> Volume.of(createClone(call, name(call), wanted))),
+                        .answers(201, NewClone.class, Volume.class, SnapshotRoutes::cloneSnapshot),
                 Route.of(
                                 "POST /v1/volumes/{volume}/clone",
                                 "cloneVolume",
@@ -241,12 +238,31 @@ final class SnapshotRoutes {
                         Answer.Done.class);
     }
 
+    private static Volume cloneSnapshot(Call call, NewClone wanted) {
+        Optional<String> warning = omissions(call, wanted);
+        return Volume.of(createClone(call, name(call), wanted), warning);
+    }
+
+    /** Names no schedule, because a token must not learn the locations of stores. */
+    private static Optional<String> omissions(Call call, NewClone wanted) {
+        Set<String> given = wanted.labels.orElse(Map.of()).keySet();
+        return call.cluster()
+                .findVolume(call.volume())
+                .filter(parent ->
+                        !given.containsAll(Labels.ofUsers(parent.labels()).keySet())
+                                || call.cluster().schedulesOf(parent.id()).stream()
+                                        .anyMatch(row -> !row.derived()))
+                .map(_ -> "the clone does not inherit its parent's labels and schedules");
+    }
+
     private static Volume cloneVolume(Call call, NewClone wanted) {
+        Optional<String> warning = omissions(call, wanted);
         return Volume.of(
                 new VolumeClone(call.clusterWithoutKey(), call.volume(), call.volume(wanted.name))
                         .run(
                                 call.key().map(RequestKey::id).orElseGet(UUID::randomUUID),
-                                snapshot -> createClone(call, snapshot, wanted)));
+                                snapshot -> createClone(call, snapshot, wanted)),
+                warning);
     }
 
     private static VolumeView createClone(Call call, SnapshotName snapshot, NewClone wanted) {

@@ -61,11 +61,18 @@ record Volume(
                 Optional<String> parent,
         @JsonPropertyDescription(
                         "Whether its deletion is refused. Absent in the answer to a change.")
-                Optional<Boolean> deleteProtection)
+                Optional<Boolean> deleteProtection,
+        @JsonPropertyDescription(
+                        "What a new clone lacks of its parent, if anything. Only in the answer that creates it.")
+                Optional<String> warning)
         implements Located, Tagged {
 
     static Volume of(VolumeView view) {
-        return of(view.volume(), Optional.empty(), Optional.empty(), Optional.empty());
+        return of(view, Optional.empty());
+    }
+
+    static Volume of(VolumeView view, Optional<String> warning) {
+        return of(view.volume(), Optional.empty(), Optional.empty(), Optional.empty(), warning);
     }
 
     /** Describes listed volumes with their health. */
@@ -81,7 +88,8 @@ record Volume(
                             row,
                             Optional.ofNullable(contents.get(row.id())),
                             condition.map(VolumeCondition::counts).or(() -> health),
-                            Optional.of(ConditionReport.of(condition))));
+                            Optional.of(ConditionReport.of(condition)),
+                            Optional.empty()));
         }
         return volumes;
     }
@@ -90,7 +98,8 @@ record Volume(
             VolumeRow row,
             Optional<VolumeContent> content,
             Optional<VolumeHealth> health,
-            Optional<ConditionReport> condition) {
+            Optional<ConditionReport> condition,
+            Optional<String> warning) {
         return new Volume(
                 row.name(),
                 row.id().value(),
@@ -109,7 +118,8 @@ record Volume(
                 "\"" + VolumeVersion.of(row).tag() + "\"",
                 content.map(VolumeContent::dataBytes).filter(bytes -> bytes >= 0),
                 content.map(VolumeContent::parent).filter(name -> !name.isEmpty()),
-                content.map(VolumeContent::deleteProtection));
+                content.map(VolumeContent::deleteProtection),
+                warning);
     }
 
     static Map<VolumeId, VolumeContent> contents(Call call, Answer.Volumes listed) {
