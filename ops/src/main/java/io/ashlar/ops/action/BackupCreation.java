@@ -4,6 +4,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.SnapshotName;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.BackupRow;
@@ -191,8 +192,7 @@ public final class BackupCreation {
                             hold.release();
                             cleanUp.run();
                         })) {
-            BackupDetails details =
-                    new BackupDetails(owner, cluster.schedulesOf(source.snapshot().volume()));
+            BackupDetails details = details(cluster, source.snapshot().volume(), owner);
             backup =
                     operation.save(
                             cluster.clusterId(),
@@ -204,6 +204,16 @@ public final class BackupCreation {
         }
         recordSuccess(source.snapshot(), name);
         return backup;
+    }
+
+    /** Reads what a backup of a volume records besides the volume's row. */
+    public static BackupDetails details(
+            MetadataRequests metadata, VolumeId volume, BackupOwner owner) {
+        return new BackupDetails(
+                owner,
+                metadata.schedulesOf(volume),
+                new DiskIdentities(metadata).adopted(volume),
+                VolumeDeletion.isProtected(metadata, volume));
     }
 
     private UUID holdId(SnapshotRow snapshot) {

@@ -5,7 +5,6 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
@@ -291,14 +290,14 @@ public final class BackupRestore {
         for (String name : cluster.names(List.of(id)).values()) {
             // An earlier metadata leader ignores the id in the command.
             if (cluster.findVolume(name).filter(volume -> volume.id().equals(id)).isPresent()) {
-                cluster.submit(
+                VolumeDeletion.discard(
+                        cluster,
                         new Command.DeleteVolume(
                                 name,
                                 /* force= */ true,
                                 /* snapshots= */ false,
                                 /* keepSnapshots= */ false,
-                                Optional.of(id)),
-                        Answer.Done.class);
+                                Optional.of(id)));
             }
         }
     }

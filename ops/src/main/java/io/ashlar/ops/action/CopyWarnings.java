@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Tells the user which labels and schedules a copy of a volume lacks, and how to set them. */
+/** Tells the user what a copy of a volume lacks of its original, and how to set it. */
 public final class CopyWarnings {
     private final String copy;
     private final String original;
@@ -47,6 +47,16 @@ public final class CopyWarnings {
                             .collect(Collectors.joining(" "));
             warn("the labels", reason, "volume label " + copy + " " + words);
         }
+    }
+
+    void identity(String reason) {
+        warnings.accept(
+                "volume '%s' does not have the NVMe UUID of the original '%s' (%s), so hosts find it under another path in /dev/disk/by-id"
+                        .formatted(copy, original, reason));
+    }
+
+    void protection(String reason) {
+        warn("the delete protection", reason, "volume protect " + copy);
     }
 
     void limits(VolumeLimits limits, String reason) {

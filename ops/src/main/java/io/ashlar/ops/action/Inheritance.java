@@ -25,9 +25,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Gives a restored volume the I/O limits, labels and schedules of the saved one, and warns of each
- * that it does not get. This follows the copy, so that no schedule saves a partial volume. Every
- * step can be repeated, and none fails the restore.
+ * Gives a restored volume the I/O limits, labels, schedules, NVMe UUID and delete protection of the
+ * saved one, and warns of each that it does not get. This follows the copy, so that no schedule
+ * saves a partial volume. Every step can be repeated, and none fails the restore.
  */
 final class Inheritance {
     private final ClusterAccess cluster;
@@ -60,8 +60,18 @@ final class Inheritance {
                     if (replacesOriginal(volume.name())) {
                         setLabels(volume);
                         setSchedules(volume);
+                        // Kubernetes finds and deletes a claim's volume by its new
+                        // PersistentVolume.
+                        if (options.caller() != RestoreOptions.Caller.CSI) {
+                            setIdentity(volume);
+                            setProtection(volume);
+                        }
                     } else {
-                        warnOfDifferences(volume, "it is an additional copy");
+                        String reason = "it is an additional copy";
+                        warnOfDifferences(volume, reason);
+                        if (saved.usedByHosts() && options.caller() != RestoreOptions.Caller.CSI) {
+                            lacks(volume).identity(reason);
+                        }
                     }
                     setLimits(volume);
                 });
@@ -87,7 +97,7 @@ final class Inheritance {
         failure(() -> step.accept(cluster.volume(volume.name(), volume.id()).volume()))
                 .ifPresent(reason ->
                         warnings.accept(
-                                "volume '%s' is restored, but may lack its labels, schedules and I/O limits: %s"
+                                "volume '%s' is restored, but may lack its labels, schedules, NVMe UUID and other settings: %s"
                                         .formatted(volume.name(), reason)));
     }
 
@@ -222,6 +232,32 @@ final class Inheritance {
                                     settings.drillEvery(),
                                     schedule.restricted(),
                                     warnings));
+        }
+    }
+
+    /**
+     * Only one volume can have it, so a trial under another name must leave it to the real restore.
+     */
+    private void setIdentity(VolumeRow volume) {
+        if (!volume.name().equals(backup.volume())) {
+            lacks(volume).identity("it has another name");
+        } else if (saved.identity().isEmpty()) {
+            lacks(volume).identity("the backup does not record it");
+        } else {
+            Consumer<String> warning = lacks(volume)::identity;
+            failure(() ->
+                            new DiskIdentities(cluster)
+                                    .adopt(volume.id(), saved.identity().orElseThrow())
+                                    .ifPresent(warning))
+                    .ifPresent(warning);
+        }
+    }
+
+    private void setProtection(VolumeRow volume) {
+        if (saved.deleteProtection()) {
+            Command command = new Command.ProtectVolume(volume.name(), true);
+            failure(() -> cluster.submit(command, Answer.Done.class))
+                    .ifPresent(lacks(volume)::protection);
         }
     }
 

@@ -2,10 +2,21 @@ package io.ashlar.ops.backup;
 
 import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.model.AppliedSchedule;
+import io.ashlar.metadata.model.DiskIdentity;
 import java.util.List;
+import java.util.Optional;
 
-/** What a new backup records that its volume's row does not contain. */
+/**
+ * What a new backup records that its volume's row does not contain.
+ *
+ * @param identity the identity that the volume has adopted from another
+ */
 @Internal
-public record BackupDetails(BackupOwner owner, List<AppliedSchedule> schedules) {
-    static final BackupDetails NONE = new BackupDetails(BackupOwner.OPERATOR, List.of());
+public record BackupDetails(
+        BackupOwner owner,
+        List<AppliedSchedule> schedules,
+        Optional<DiskIdentity> identity,
+        boolean deleteProtection) {
+    static final BackupDetails NONE =
+            new BackupDetails(BackupOwner.OPERATOR, List.of(), Optional.empty(), false);
 }

@@ -9,6 +9,7 @@ import io.ashlar.common.objects.Compression;
 import io.ashlar.common.objects.ObjectStore;
 import io.ashlar.common.objects.ObjectStores;
 import io.ashlar.metadata.model.AppliedSchedule;
+import io.ashlar.metadata.model.DiskIdentity;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.attach.BulkClient;
@@ -266,6 +267,8 @@ public final class Backups implements AutoCloseable {
      *
      * @param policy empty before release 0.3.0, whose backups also have no schedules
      * @param extentBytes 0 if it is not recorded
+     * @param identity empty if the backup does not record its cluster
+     * @param usedByHosts whether the volume was published to an NVMe host
      */
     @Internal
     public record VolumeSettings(
@@ -273,21 +276,15 @@ public final class Backups implements AutoCloseable {
             Map<String, String> labels,
             Optional<VolumePolicy> policy,
             long extentBytes,
-            List<AppliedSchedule> schedules) {}
+            List<AppliedSchedule> schedules,
+            Optional<DiskIdentity> identity,
+            boolean usedByHosts,
+            boolean deleteProtection) {}
 
     /** Reads those settings with one request. */
     @Internal
     public VolumeSettings settings(Backup backup) {
-        var extension = current(backup).extension();
-        Optional<SavedVolume> saved = Optional.ofNullable(extension.volume());
-        return new VolumeSettings(
-                extension.blockBytes(),
-                extension.labels(),
-                saved.map(SavedVolume::policy),
-                saved.map(SavedVolume::extentBytes).orElse(0L),
-                saved.map(SavedVolume::schedules).orElse(List.of()).stream()
-                        .map(SavedVolume.Schedule::toModel)
-                        .toList());
+        return current(backup).settings();
     }
 
     private Root current(Backup backup) {

@@ -38,7 +38,7 @@ record ClusterSnapshot(ClusterId cluster, SnapshotSource source) implements Back
 
     @Override
     public Optional<SavedVolume> settings() {
-        return Optional.of(SavedVolume.of(source.volume().volume(), source.details().schedules()));
+        return Optional.of(SavedVolume.of(source.volume().volume(), source.details()));
     }
 
     @Override

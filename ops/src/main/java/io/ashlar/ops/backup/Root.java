@@ -7,6 +7,9 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.DiskIdentity;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.VolumeRow;
 import java.io.IOException;
@@ -15,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -88,6 +92,27 @@ record Root(Backup backup, Extension extension) {
         BackupOwner presumed =
                 BackupOwner.isNamedByJob(name()) ? BackupOwner.TENANT : BackupOwner.OPERATOR;
         return Objects.requireNonNullElse(extension.owner, presumed.word());
+    }
+
+    Backups.VolumeSettings settings() {
+        Optional<SavedVolume> saved = Optional.ofNullable(extension.volume);
+        Optional<DiskIdentity> own =
+                Optional.of(backup.cluster())
+                        .filter(id -> !id.isEmpty())
+                        .map(id ->
+                                new DiskIdentity(
+                                        ClusterId.parse(id), new VolumeId(backup.volumeId())));
+        return new Backups.VolumeSettings(
+                extension.blockBytes,
+                extension.labels,
+                saved.map(SavedVolume::policy),
+                saved.map(SavedVolume::extentBytes).orElse(0L),
+                saved.map(SavedVolume::schedules).orElse(List.of()).stream()
+                        .map(SavedVolume.Schedule::toModel)
+                        .toList(),
+                saved.flatMap(SavedVolume::adopted).or(() -> own),
+                saved.filter(SavedVolume::usedByHosts).isPresent(),
+                saved.filter(SavedVolume::deleteProtection).isPresent());
     }
 
     long sequence() {

@@ -4,6 +4,7 @@ import io.ashlar.common.config.Period;
 import io.ashlar.metadata.model.AppliedSchedule;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.DeviceClass;
+import io.ashlar.metadata.model.DiskIdentity;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.VolumeLimits;
@@ -18,6 +19,8 @@ import java.util.Optional;
  * store's format.
  *
  * @param deviceClass the name of a class, or {@code any}
+ * @param identity the adopted {@link DiskIdentity}; empty if the volume has its own
+ * @param usedByHosts whether it was published to an NVMe host
  */
 record SavedVolume(
         long extentBytes,
@@ -29,6 +32,9 @@ record SavedVolume(
         long iops,
         long bytesPerSecond,
         long burstSeconds,
+        String identity,
+        boolean usedByHosts,
+        boolean deleteProtection,
         List<Schedule> schedules) {
 
     /**
@@ -79,7 +85,7 @@ record SavedVolume(
         }
     }
 
-    static SavedVolume of(VolumeRow volume, List<AppliedSchedule> schedules) {
+    static SavedVolume of(VolumeRow volume, BackupDetails details) {
         VolumePolicy policy = volume.policy();
         return new SavedVolume(
                 volume.extentBytes(),
@@ -91,7 +97,14 @@ record SavedVolume(
                 policy.limits().iops(),
                 policy.limits().bytesPerSecond(),
                 policy.limits().burst().toSeconds(),
-                schedules.stream().map(Schedule::of).toList());
+                details.identity().map(DiskIdentity::toString).orElse(""),
+                !volume.publications().hosts().isEmpty(),
+                details.deleteProtection(),
+                details.schedules().stream().map(Schedule::of).toList());
+    }
+
+    Optional<DiskIdentity> adopted() {
+        return Optional.of(identity).filter(text -> !text.isEmpty()).map(DiskIdentity::parse);
     }
 
     /** Returns the policy, without a key. */

@@ -6,7 +6,6 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.VolumePolicy;
@@ -19,6 +18,7 @@ import io.ashlar.ops.action.Progress;
 import io.ashlar.ops.action.RepeatableRestore;
 import io.ashlar.ops.action.RewriteRequest;
 import io.ashlar.ops.action.UndoOptions;
+import io.ashlar.ops.action.VolumeDeletion;
 import io.ashlar.ops.action.VolumeRewrite;
 import io.ashlar.ops.backup.Backup;
 import java.nio.charset.StandardCharsets;
@@ -196,14 +196,14 @@ final class Restores implements AutoCloseable {
             // This is refused if another controller still restores it, or has finished meanwhile.
             new VolumeRewrite(cluster.access(), volume, LOG::warn).undo(UndoOptions.DEFAULT);
         } else {
-            cluster.submit(
+            VolumeDeletion.discard(
+                    cluster.access(),
                     new Command.DeleteVolume(
                             volume.name(),
                             /* force= */ false,
                             /* snapshots= */ true,
                             /* keepSnapshots= */ false,
-                            Optional.of(volume.id())),
-                    Answer.Done.class);
+                            Optional.of(volume.id())));
         }
     }
 

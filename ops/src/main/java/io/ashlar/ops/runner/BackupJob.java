@@ -13,6 +13,7 @@ import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.action.BackupCreation;
 import io.ashlar.ops.action.MetadataRequests;
 import io.ashlar.ops.backup.BackupDetails;
 import io.ashlar.ops.backup.BackupOwner;
@@ -158,9 +159,9 @@ final class BackupJob {
         SnapshotSource source = new JobSnapshots(job, calls, context.tls()).await(volume);
         String volumeName = source.volume().volume().name();
         BackupDetails details =
-                new BackupDetails(
-                        BackupOwner.OPERATOR,
-                        calls.repeat(group -> MetadataRequests.over(group).schedulesOf(volume)));
+                calls.repeat(group ->
+                        BackupCreation.details(
+                                MetadataRequests.over(group), volume, BackupOwner.OPERATOR));
         String name;
         try {
             name = store.save(source.with(details), this::advance);

@@ -8,12 +8,14 @@ import io.ashlar.common.config.Period;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.AppliedSchedule;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.DeviceClass;
+import io.ashlar.metadata.model.DiskIdentity;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.VolumeLimits;
@@ -48,7 +50,7 @@ class InheritanceTest implements ClusterAccess {
 
     private final TestCatalog catalog = new TestCatalog();
     private final List<String> warnings = new ArrayList<>();
-    private Backup backup = backupOf("db", 999);
+    private Backup backup = backupOfDeleted("db");
     private VolumePolicy policy = new VolumePolicy(1, 1, new VolumeLimits(500, 0, Duration.ZERO));
     private List<AppliedSchedule> schedules = List.of(SNAPSHOTS, BACKUPS);
     private RestoreOptions options = RestoreOptions.of(Caller.OPERATOR, saved -> saved);
@@ -79,6 +81,16 @@ class InheritanceTest implements ClusterAccess {
                 Optional.of(Period.parse("1w")));
     }
 
+    private Backup backupOfDeleted(String name) {
+        VolumeId id =
+                new VolumeCreation(MetadataRequests.over(catalog))
+                        .create(name, 1 << 20, 0, new VolumePolicy(1, 1))
+                        .volume()
+                        .id();
+        catalog.submit(new Command.DeleteVolume(name, true));
+        return backupOf(name, id.value());
+    }
+
     private Backup backupOf(String volume, long id) {
         return SampleBackups.describe(clusterId().toString(), volume, id, "monday", 0);
     }
@@ -87,7 +99,19 @@ class InheritanceTest implements ClusterAccess {
         Map<String, String> labels = new HashMap<>(new ClaimName("shop", "db").labels("fast"));
         labels.putAll(GOLD);
         labels.put(RepeatableRestore.RESTORED_BY, "1");
-        return new Backups.VolumeSettings(512, labels, Optional.of(policy), 2 << 20, schedules);
+        return new Backups.VolumeSettings(
+                512,
+                labels,
+                Optional.of(policy),
+                2 << 20,
+                schedules,
+                Optional.of(identity()),
+                true,
+                true);
+    }
+
+    private DiskIdentity identity() {
+        return new DiskIdentity(clusterId(), new VolumeId(backup.volumeId()));
     }
 
     private VolumeRow restore(String name) {
@@ -118,13 +142,17 @@ class InheritanceTest implements ClusterAccess {
         warnings.clear();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"db", "renamed"})
-    void aReplacementGetsEverythingButAshlarsOwnLabels(String name) {
-        VolumeRow restored = restore(name);
+    @Test
+    void aReplacementGetsEverythingButAshlarsOwnLabels() {
+        assertEquals(GOLD, restore("renamed").labels());
+        assertWarnings("NVMe UUID");
+
+        VolumeRow restored = restore("db");
 
         assertEquals(GOLD, restored.labels());
         assertEquals(policy, restored.policy());
+        assertEquals(Optional.of(identity()), new DiskIdentities(this).adopted(restored.id()));
+        assertTrue(VolumeDeletion.isProtected(this, restored.id()));
         assertEquals(2 << 20, restored.extentBytes());
         assertEquals(schedules, schedulesOf(restored.id()));
         assertWarnings();
@@ -143,7 +171,8 @@ class InheritanceTest implements ClusterAccess {
         assertWarnings(
                 "ashlar volume label copy tier=gold",
                 "ashlar snapshot schedule copy --every 1d --at 02:00 --keep 5",
-                "ashlar backup schedule copy --every 1d --at 02:00 --store /store --keep 3 --keep-daily 7 --drill-every 1w");
+                "ashlar backup schedule copy --every 1d --at 02:00 --store /store --keep 3 --keep-daily 7 --drill-every 1w",
+                "NVMe UUID");
     }
 
     @Test
@@ -171,7 +200,7 @@ class InheritanceTest implements ClusterAccess {
 
     @Test
     void eachScheduleThatDoesNotReturnIsNamed() {
-        backup = SampleBackups.describe("db", 999, "monday", 0);
+        backup = SampleBackups.describe("db", backup.volumeId(), "monday", 0);
         catalog.submit(new Command.SetSelector(GOLD, backupsTo("/selected")));
         schedules =
                 List.of(
@@ -189,7 +218,12 @@ class InheritanceTest implements ClusterAccess {
     void aFailedStepIsNamedAndARepetitionCompletesIt() {
         lost = command -> !(command instanceof Command.CreateVolume);
         VolumeRow restored = restore("db");
-        assertWarnings("the labels", "a snapshot schedule", "--iops 500");
+        assertWarnings(
+                "the labels",
+                "a snapshot schedule",
+                "NVMe UUID",
+                "volume protect db",
+                "--iops 500");
 
         lost = _ -> false;
         inheritance().complete(restored);

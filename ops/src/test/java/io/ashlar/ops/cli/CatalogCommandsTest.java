@@ -47,7 +47,7 @@ class CatalogCommandsTest {
             snapshot schedule: SetSchedule
             snapshot unschedule: RemoveSchedule
             backup create: PlanSnapshots HoldSnapshot RecordBackup ReleaseHold DeleteSnapshot
-            backup restore: StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot CreateVolume DeleteVolume SetLabels ConfigureVolume SetSchedule SetJob SetDrilledJob ProtectJob
+            backup restore: StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot CreateVolume DeleteVolume SetLabels ConfigureVolume SetSchedule SetJob SetDrilledJob ProtectJob AdoptIdentity ProtectVolume DeletePermanently
             backup drill: RequestDrill
             backup run: RequestJob
             backup schedule: SetJob SetDrilledJob ProtectJob

@@ -9,10 +9,12 @@ import io.ashlar.common.id.ClusterId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.DiskIdentity;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.raft.RaftMetadataClient;
+import io.ashlar.ops.action.DiskIdentities;
 import io.ashlar.ops.action.MetadataRequests;
 import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.attach.BulkExport;
@@ -334,5 +336,19 @@ class BackupIT {
         backup("restore", "app", "--to", "test", "--mirrors", "1");
         assertEquals(original.policy().withMirrors(1), row("test").policy());
         assertEquals(Map.of(), row("test").labels());
+
+        cluster.ashlar("snapshot", "create", "app@again");
+        backup("create", "app@again");
+        cluster.ashlar("volume", "delete", "app", "--force", "--snapshots", "--yes");
+        backup("restore", "app@again");
+        try (MetadataClient metadata =
+                RaftMetadataClient.connect(cluster.env().get("metadata").asText())) {
+            assertEquals(
+                    Optional.of(original.id()),
+                    new DiskIdentities(MetadataRequests.over(metadata))
+                            .adopted(row("app").id())
+                            .map(DiskIdentity::volume),
+                    "a second restore still has the first volume's identity");
+        }
     }
 }
