@@ -63,6 +63,7 @@ class ConsoleActionsIT {
                 client.flush();
             }
             changeAndBackUp();
+            cluster.ashlar("settings", "--undelete-period", "1h");
             deleteAndRestore();
             try (BulkClient client = cluster.attach("server-1", "a-db")) {
                 assertArrayEquals(DATA, client.read(0, DATA.length));
@@ -135,6 +136,12 @@ class ConsoleActionsIT {
         browser.click("//input[@name='snapshots']");
         submit();
         browser.awaitText("main", "There are no volumes yet");
+        act("Undelete a-db-clone~");
+        act("Protect a-db-clone");
+        act("Unprotect a-db-clone");
+        act("Delete a-db-clone", "confirm", "a-db-clone");
+        act("Purge a-db-clone~", "confirm", "a-db-clone");
+        act("Purge a-db~", "confirm", "a-db");
 
         browser.click("//a[.='Backups']");
         browser.click("//a[.='a-db']");

@@ -98,7 +98,7 @@ export function remove(volumes, go) {
   return {
     label: 'Delete',
     title: `Delete ${names}`,
-    note: `All data of ${sized.join(', ')} will be lost. Clones and backups stay.`,
+    note: `All data of ${sized.join(', ')} will be lost, after the undelete period if the cluster has one. Clones and backups stay.`,
     confirm: names,
     fields: [{ name: 'snapshots', label: 'Also delete all snapshots', type: 'checkbox' }],
     steps: ({ snapshots }) => volumes.map((volume) => ({
@@ -111,6 +111,32 @@ export function remove(volumes, go) {
     go,
   };
 }
+
+export const protect = ({ name, deleteProtection: isOn }) => ({
+  label: isOn ? 'Unprotect' : 'Protect',
+  title: `${isOn ? 'Unprotect' : 'Protect'} ${name}`,
+  note: isOn ? 'It can then be deleted again.' : 'Every deletion of it is then refused.',
+  steps: () => [{ method: 'PUT', target: path`volumes/${name}/delete-protection`, body: { enabled: !isOn }, command: ['volume', isOn ? 'unprotect' : 'protect', name] }],
+});
+
+export const undelete = (volume) => ({
+  label: 'Undelete',
+  title: `Undelete ${volume.name}~${volume.id}`,
+  note: 'It comes back with its snapshots, settings, labels and schedules, but without publications.',
+  fields: [nameField('Name', volume.name)],
+  steps: ({ name }) => [{
+    target: path`deleted-volumes/${volume.id}/undelete`, body: { name }, command: ['volume', 'undelete', `${volume.name}~${volume.id}`, '--as', name || 'NEW'],
+  }],
+  go: ({ name }) => `volume/${name}`,
+});
+
+export const purge = ({ name, id }) => ({
+  label: 'Purge',
+  title: `Purge ${name}~${id}`,
+  note: 'All its data will be lost now.',
+  confirm: name,
+  steps: () => [{ method: 'DELETE', target: path`deleted-volumes/${id}`, command: ['volume', 'purge', `${name}~${id}`] }],
+});
 
 export const flatten = (name) => ({
   label: 'Flatten',

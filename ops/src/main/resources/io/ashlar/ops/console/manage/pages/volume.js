@@ -29,7 +29,7 @@ export async function volume({ name }, later) {
   return () => ({
     title: name,
     actions: buttons(!isReplica && action.grow(found), action.rename(found), action.label([name]),
-      found.dependent && action.flatten(name), !group && action.remove([found], () => 'volumes')),
+      found.dependent && action.flatten(name), action.protect(found), !group && !found.deleteProtection && action.remove([found], () => 'volumes')),
     above: [
       element('div.labels.full', {}, labelsOf(found, Infinity)),
       summary(found, space.volume, group && link(`#replication?prefix=${group}`, `${role ?? 'member'} of ${group}`)),
@@ -59,6 +59,7 @@ function summary(found, space, replication) {
     'By snapshots': size(space.snapshotBytes),
     'Saved by compression': (found.compression !== 'off' || space.savedBytes) && size(space.savedBytes),
     Encrypted: found.encrypted && 'yes',
+    'Delete protection': found.deleteProtection && 'on',
     'Clone of': parent && [parent.includes('~') ? parent : volumeLink(parent), `@${parentSnapshot}`],
     Replication: replication,
   });

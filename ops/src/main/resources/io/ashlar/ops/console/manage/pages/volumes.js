@@ -3,9 +3,9 @@ import { element } from '../../dom.js';
 import { bytes } from '../../words.js';
 import * as backup from '../actions/backups.js';
 import * as snapshot from '../actions/snapshots.js';
-import { create, label, remove } from '../actions/volumes.js';
+import { create, label, purge, remove, undelete } from '../actions/volumes.js';
 import { PAGE, all, costly, get, may } from '../api.js';
-import { asOf, buttons, choice, filter, list, pager, size, volumeLink } from '../widgets.js';
+import { asOf, buttons, choice, filter, list, pager, section, size, time, volumeLink } from '../widgets.js';
 
 /** The ids of the selected volumes. An action takes only those that the page shows. */
 const selected = new Set();
@@ -31,12 +31,13 @@ function checkbox(text, items) {
   return element('input', { type: 'checkbox', 'aria-label': text, 'data-key': text, checked: items.every(({ id }) => selected.has(id)), onclick });
 }
 
-export async function volumes({ query: { search, health, sort, cursor } }) {
-  const [page, stores] = await Promise.all([
+export async function volumes({ query: { search, health, sort, cursor, deletedCursor } }) {
+  const [page, stores, deleted] = await Promise.all([
     search || health || sort
       ? costly('volumes', { search, health, sort: sort ?? 'name', cursor, limit: PAGE })
       : get('volumes', { cursor, limit: PAGE }),
     all('backup-stores'),
+    get('deleted-volumes', { cursor: deletedCursor, limit: PAGE }),
   ]);
   return () => {
     const chosen = page.items.filter(({ id }) => selected.has(id));
@@ -58,7 +59,17 @@ export async function volumes({ query: { search, health, sort, cursor } }) {
         ['Data', (row) => size(row.usedBytes), '.number', 'used'],
         ['Coordinator', (row) => row.coordinator ?? element('span.quiet', {}, 'idle'), '.wide.short'],
         ['Labels', (row) => element('span.labels', {}, labelsOf(row, 2)), '.wide'],
-      ], search || health || cursor ? 'No volume matches.' : 'There are no volumes yet.'), pager(page)],
+      ], search || health || cursor ? 'No volume matches.' : 'There are no volumes yet.'), pager(page), deleted.items.length > 0 && deletedVolumes(deleted)],
     };
   };
+}
+
+function deletedVolumes(page) {
+  return section('Deleted volumes', false, list(page.items, [
+    ['Volume', ({ name, id }) => `${name}~${id}`, '.long'],
+    ['Size', (row) => bytes(row.size), '.number.wide'],
+    ['Deleted', (row) => time(row.deletedAt), '.wide'],
+    ['Expires', (row) => time(row.expiresAt)],
+    may('volumes') && ['Actions', (row) => buttons(undelete(row), purge(row))],
+  ]), pager(page, 'deletedCursor'));
 }
