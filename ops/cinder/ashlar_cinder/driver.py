@@ -165,7 +165,13 @@ class AshlarDriver(driver.VolumeDriver):
 
     @translated
     def delete_volume(self, volume: objects.Volume) -> None:
-        self._volume(volume).delete()
+        """A protected volume is reported as busy, which leaves it available in Cinder."""
+        try:
+            self._volume(volume).delete()
+        except AshlarError as error:
+            if error.code == "CONFLICT":
+                raise exception.VolumeIsBusy(message=str(error)) from error
+            raise
 
     @translated
     def extend_volume(self, volume: objects.Volume, new_size: int) -> None:

@@ -118,6 +118,18 @@ class ProxmoxTest(ClientRules, unittest.TestCase):
              ",".join(self.urls), self.token],
             env={"PATH": "/usr/bin"}, capture_output=True, text=True, check=False).stderr
 
+    def test_a_protected_disk_is_refused_before_any_change(self) -> None:
+        self.server.seen = []
+        self.server.script = [(200, {"name": "p-vm", "deleteProtection": True})]
+        error = subprocess.run(
+            ["perl", f"-I{OPS}/proxmox/lib", "-MAshlar::Proxmox::Disk", "-e", """
+             my $api = Ashlar::Proxmox::Api->new(addresses => shift, seconds => 30, token => 't');
+             Ashlar::Proxmox::Disk->new(api => $api, prefix => 'p-', name => 'vm')->remove""",
+             self.urls[0]], env={"PATH": "/usr/bin"}, capture_output=True, text=True,
+            check=False).stderr
+        self.assertIn("'ashlar volume unprotect p-vm'", error)
+        self.assertEqual(1, len(self.server.seen))
+
     def test_guests_wait_until_no_disk_is_unavailable(self):
         self.server.seen, self.server.script = [], [
             (200, {"items": [{"name": "p-vm", "health": health}]})
