@@ -135,7 +135,7 @@ def fill_devices(s: Step) -> None:
     fill_two_devices(task, s.rng.choice(SERVERS), spare=s.rng.choice([0, 1, 2]) * MIB)
     with s.load():
         _last(s, 3)
-        task.command("volume", "delete", "filler", "--force", done_if="NOT_FOUND")
+        task.command("volume", "delete", "filler", "--force", "--purge", done_if="NOT_FOUND")
 
 
 def fill_two_devices(task: Task, server: str, spare: int) -> None:

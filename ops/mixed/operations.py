@@ -90,6 +90,31 @@ def delete(task: Task, volume: Volume) -> None:
     del task.world.volumes[volume.name]
 
 
+@operation(exclusive=True)
+def undelete(task: Task, volume: Volume) -> None:
+    """The volume stays deleted until the fault has ended."""
+    name = _any_snapshot(task, volume)
+    number = task.query("volume", "show", volume.name)["id"]
+    deletion = ("volume", "delete", volume.name, "--snapshots", "--force")
+    task.command("volume", "protect", volume.name)
+    task.require_refusal(*deletion, reason="protected from deletion")
+    task.command("volume", "unprotect", volume.name)
+    task.command("settings", "--undelete-period", "1d")
+    task.command(*deletion, done_if="NOT_FOUND")
+    task.command("settings", "--undelete-period", "off")
+    task.await_healing()
+    events = task.query("events", "--volume", volume.name)["events"]
+    if any("was purged to free space" in event["message"] for event in events):
+        del task.world.volumes[volume.name]
+    else:
+        task.command("volume", "undelete", f"{volume.name}~{number}", done_if="NOT_FOUND",
+                     api=Request("POST", f"/v1/deleted-volumes/{number}/undelete",
+                                 {"name": volume.name}))
+        task.verify(volume)
+        task.verify_snapshot(f"{volume.name}@{name}", volume.snapshots[name])
+    task.command("volume", "purge", "--all")  # what other operations have deleted meanwhile
+
+
 @operation()
 def grow(task: Task, volume: Volume) -> None:
     size = volume.size + 16 * SECTOR + _random_size(task, 2)

@@ -34,7 +34,7 @@ class MixedFaultsIT {
         run(
                 "mixed-moves",
                 "reboot-in-maintenance,keep-last-path,balance-through-kills",
-                "move-mirror,drain-device,set-min-copies,flatten");
+                "move-mirror,drain-device,set-min-copies,flatten,undelete");
     }
 
     @Test

@@ -1,10 +1,16 @@
 package io.ashlar.ops.process;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
@@ -12,14 +18,21 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.raft.RaftMetadataClient;
+import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.attach.BulkClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -104,6 +117,97 @@ class PageCommandsIT {
                     servers(group).stream().noneMatch(row -> row.id().name().matches("s\\d")),
                     () -> servers(group).toString());
         }
+    }
+
+    @Test
+    void aDeletedVolumeComesBackAfterADrainAndAKeyRotation() throws IOException {
+        String oldKey = "2026 " + "01".repeat(32) + "\n";
+        String newKey = "2027 " + "23".repeat(32) + "\n";
+        Path keys = Files.writeString(scratch.resolve("master.keys"), newKey + oldKey);
+        Path oldKeys = Files.writeString(scratch.resolve("old.keys"), oldKey);
+        for (Path file : List.of(keys, oldKeys)) {
+            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        }
+        byte[] data = new byte[1 << 20];
+        new Random(1).nextBytes(data);
+        try (LocalCluster cluster =
+                LocalCluster.start(
+                        "undelete", "--server-option=--master-key", "--server-option=" + keys)) {
+            cluster.awaitMasterKeys(keys, LIMIT);
+            cluster.ashlar(
+                    "volume",
+                    "create",
+                    "db",
+                    "--size",
+                    "4MiB",
+                    "--mirrors",
+                    "1",
+                    "--master-key",
+                    oldKeys.toString());
+            String first = cluster.volume("db").mirrors().getFirst().server();
+            VolumeId id = new VolumeId(cluster.volume("db").id());
+            Supplier<Answer> rows = () -> cluster.metadata().ask(new Query.ReadVolume(id));
+            try (BulkClient client = cluster.attach(first, "db")) {
+                client.write(0, data, 0, data.length);
+                cluster.ashlar("snapshot", "create", "db@monday");
+                client.zero(0, data.length);
+                client.write(data.length, data, 0, data.length);
+                client.flush();
+            }
+            cluster.await("its lease ends", "db", LIMIT, _ -> isIdle(rows.get()));
+            assertTrue(
+                    followUndeletePage(cluster, "--undelete-period").contains("db~" + id.value()));
+
+            cluster.ashlar("server", "drain", first);
+            Await.until(
+                    "its mirror has moved",
+                    LIMIT,
+                    rows,
+                    answer ->
+                            isIdle(answer)
+                                    && !Answers.volume(answer)
+                                            .servers()
+                                            .containsKey(new ServerId(first)));
+            cluster.ashlar("volume", "rekey", "--all", "--master-key", keys.toString());
+            followUndeletePage(cluster, "volume undelete");
+            assertEquals(Optional.of("2027"), cluster.volume("db").masterKey());
+            try (BulkClient snapshot = cluster.attach(first, "db@monday");
+                    BulkClient client = cluster.attach(first, "db")) {
+                assertArrayEquals(data, snapshot.read(0, data.length));
+                assertArrayEquals(data, client.read(data.length, data.length));
+
+                followUndeletePage(cluster, "volume protect");
+                String[] delete = {"volume", "delete", "db", "--snapshots", "--force"};
+                assertTrue(cluster.ashlarFails(delete).contains("ashlar volume unprotect db"));
+                cluster.ashlar("volume", "unprotect", "db");
+                cluster.ashlar(delete);
+                Await.until("its coordinator stops", LIMIT, rows, PageCommandsIT::isIdle);
+                assertThrows(StorageException.class, () -> client.read(0, 4096));
+            }
+            assertTrue(followUndeletePage(cluster, "volume purge").contains("(deleted)"));
+            assertInstanceOf(Answer.Rejected.class, rows.get());
+
+            cluster.ashlar("settings", "--undelete-period", "1s");
+            cluster.ashlar("volume", "create", "log", "--size", "4MiB", "--mirrors", "1");
+            cluster.ashlar("volume", "delete", "log");
+            Await.until(
+                    "it expires",
+                    LIMIT,
+                    () -> cluster.ashlar("events"),
+                    text -> text.contains("was purged at the end of its undelete period"));
+        }
+    }
+
+    private static boolean isIdle(Answer volume) {
+        return Answers.volume(volume).volume().lease().holder().isEmpty();
+    }
+
+    private static String followUndeletePage(LocalCluster cluster, String words)
+            throws IOException {
+        return block("undelete.md", words, Map.of())
+                .lines()
+                .map(line -> cluster.ashlar(line.substring("ashlar ".length()).split(" ", -1)))
+                .collect(Collectors.joining());
     }
 
     private static List<ServerRow> servers(MetadataClient group) {
