@@ -314,11 +314,14 @@ final class CauseFindings {
                                                 "start %s, whose stale mirror an override can then promote."
                                                         .formatted(at.server())))
                         .orElse(
-                                view.volume().deleted()
-                                        ? "restore the clones of %s from backups, and delete them and its snapshots."
+                                view.volume().recoverable()
+                                        ? "give it up with 'ashlar volume purge %s'."
                                                 .formatted(name)
-                                        : "restore a backup to a new volume, and delete volume %s."
-                                                .formatted(name))
+                                        : view.volume().deleted()
+                                                ? "restore the clones of %s from backups, and delete them and its snapshots."
+                                                        .formatted(name)
+                                                : "restore a backup to a new volume, and delete volume %s."
+                                                        .formatted(name))
                 + DataDiagnosis.otherCopy(view);
     }
 

@@ -142,12 +142,12 @@ public final class MaintenanceRule {
         for (VolumeRow volume : leases()) {
             if (required(volume.policy(), check) > 0
                     && !canHandOver(volume)
-                    && !risks.containsKey(volume.name())) {
+                    && !risks.containsKey(VolumeNames.of(tables, volume))) {
                 risks.put(
-                        volume.name(),
+                        VolumeNames.of(tables, volume),
                         "no other server can coordinate volume '%s'%s"
                                 .formatted(
-                                        volume.name(),
+                                        VolumeNames.of(tables, volume),
                                         volume.policy().key().isPresent()
                                                 ? ", which needs its master key"
                                                 : ""));
