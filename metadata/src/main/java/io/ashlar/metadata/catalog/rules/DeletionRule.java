@@ -11,7 +11,6 @@ import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -93,13 +92,6 @@ public final class DeletionRule {
                 : tables.table(Schema.DELETED_VOLUMES).page(first, last, maximum).stream()
                         .map(Map.Entry::getValue)
                         .toList();
-    }
-
-    /** Reads all volumes that can be undeleted, in the order of their deletion. */
-    public static List<DeletedVolume> oldestFirst(TablesView tables) {
-        return tables.table(Schema.DELETED_VOLUMES).rows().stream()
-                .sorted(Comparator.comparingLong(DeletedVolume::deletedMillis))
-                .toList();
     }
 
     /** Returns the command that purges a recoverable volume. */
