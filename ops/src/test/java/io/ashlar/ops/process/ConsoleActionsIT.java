@@ -65,6 +65,9 @@ class ConsoleActionsIT {
             changeAndBackUp();
             cluster.ashlar("settings", "--undelete-period", "1h");
             deleteAndRestore();
+            assertEquals(
+                    "purged a-db",
+                    cluster.ashlar("volume", "purge", "--all").strip().replaceAll("~\\d+", ""));
             try (BulkClient client = cluster.attach("server-1", "a-db")) {
                 assertArrayEquals(DATA, client.read(0, DATA.length));
             }
@@ -141,7 +144,6 @@ class ConsoleActionsIT {
         act("Unprotect a-db-clone");
         act("Delete a-db-clone", "confirm", "a-db-clone");
         act("Purge a-db-clone~", "confirm", "a-db-clone");
-        act("Purge a-db~", "confirm", "a-db");
 
         browser.click("//a[.='Backups']");
         browser.click("//a[.='a-db']");
