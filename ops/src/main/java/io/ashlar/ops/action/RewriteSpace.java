@@ -9,6 +9,7 @@ import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.RewriteProgress.Undo;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
+import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerReport.DeviceSpace;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.SpaceLimits;
@@ -27,6 +28,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Reserves the space of a rewrite before its first write. It asks for an upper bound of what the
@@ -35,11 +37,17 @@ import java.util.stream.Collectors;
  */
 final class RewriteSpace {
 
-    /** A refusal stands once the free space has not grown for this long. */
-    private static final Duration STEADY = Duration.ofSeconds(3);
+    /**
+     * A refusal stands once the free space has not grown for this long. Servers look for deleted
+     * mirrors every 5 s.
+     */
+    private static final Duration STEADY = Duration.ofSeconds(8);
 
     /** The longest wait for devices that are compressing or reclaiming data. */
     private static final Duration GROWTH_TIMEOUT = Duration.ofMinutes(1);
+
+    /** The feature level from which a server keeps a reservation in compressed bytes. */
+    private static final int SERVER_LEVEL = 9;
 
     private final ClusterAccess cluster;
     private final RewriteAttempt attempt;
@@ -108,7 +116,9 @@ final class RewriteSpace {
         if (tryToBegin(needed, freed)) {
             target.countPlain();
         } else {
-            needed = content.exactSpace(volume, previous).orElse(needed);
+            if (!StoredBytes.compresses(volume) || keepCompressedSizes(devices)) {
+                needed = content.exactSpace(volume, previous).orElse(needed);
+            }
             if (saved > 0) {
                 freed =
                         freed.combine(
@@ -158,12 +168,23 @@ final class RewriteSpace {
         attempt.begin(undo, needed, freed);
     }
 
-    private List<DeviceSpace> spaces(Set<DeviceId> devices) {
+    private boolean keepCompressedSizes(Set<DeviceId> devices) {
+        return reports()
+                .filter(report -> report.abilities() < SERVER_LEVEL)
+                .flatMap(report -> report.devices().stream())
+                .noneMatch(space -> devices.contains(space.device()));
+    }
+
+    private Stream<ServerReport> reports() {
         return Answers.retryWhileUnavailable(
-                        () -> cluster.ask(new Query.ListServers(true), Answer.Servers.class))
+                () -> cluster.ask(new Query.ListServers(true), Answer.Servers.class))
                 .reports()
                 .values()
-                .stream()
+                .stream();
+    }
+
+    private List<DeviceSpace> spaces(Set<DeviceId> devices) {
+        return reports()
                 .flatMap(report -> report.devices().stream())
                 .filter(space -> devices.contains(space.device()))
                 .toList();
@@ -180,13 +201,18 @@ final class RewriteSpace {
         if (StoredBytes.compresses(volume)) {
             return Long.MAX_VALUE; // the saving may have grown since the last report
         }
-        return cluster
-                .withClient(metadata -> SpaceQueries.volumes(metadata, List.of(volume.id())))
-                .stream()
-                .findFirst()
-                .flatMap(VolumeUsage::bytes)
-                .map(VolumeUsage.Bytes::saved)
-                .orElse(Long.MAX_VALUE);
+        Polling polling = new Polling();
+        while (true) {
+            List<VolumeUsage> usage =
+                    cluster.withClient(
+                            metadata -> SpaceQueries.volumes(metadata, List.of(volume.id())));
+            Optional<VolumeUsage.Bytes> bytes =
+                    usage.stream().findFirst().flatMap(VolumeUsage::bytes);
+            if (usage.isEmpty() || bytes.isPresent() || polling.exceeds(STEADY)) {
+                return bytes.map(VolumeUsage.Bytes::saved).orElse(Long.MAX_VALUE);
+            }
+            polling.pause(); // a new leader has no sizes yet
+        }
     }
 
     /**
