@@ -1,7 +1,10 @@
 package io.ashlar.ops.process;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.metadata.model.VolumeCompression;
+import io.ashlar.ops.action.MetadataRequests;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,6 +54,14 @@ class MetadataRebuildIT {
                         "volume", "create", name, "--size", "96MiB", "--extent-size", "32MiB");
                 io(cluster, name, "write -P %d 0 96M".formatted(i + 1));
             }
+            cluster.ashlar("volume", "set", "third", "--compression", "zstd");
+            Await.until(
+                    "blocks are compressed",
+                    LIMIT,
+                    () -> LocalCluster.json(cluster.ashlar("df", "--json")),
+                    space ->
+                            space.findValues("savedBytes").stream()
+                                    .anyMatch(saved -> saved.asLong() > 0));
             // A mirror that lacks the last writes must not count as in sync.
             cluster.kill("server-3");
             io(cluster, "first", "write -P 9 1M 4M");
@@ -110,6 +121,14 @@ class MetadataRebuildIT {
             String shown = cluster.ashlar("volume", "show", "second");
             assertTrue(shown.contains("block size\n4096 bytes"), shown);
 
+            MetadataRequests metadata = MetadataRequests.over(cluster.metadata());
+            assertEquals(
+                    List.of("third"),
+                    VOLUMES.stream()
+                            .filter(name ->
+                                    VolumeCompression.of(metadata.volume(name).volume().labels())
+                                            == VolumeCompression.ZSTD)
+                            .toList());
             // The volume accepts writes again.
             io(cluster, "first", "write -P 7 32M 1M");
         }

@@ -1,0 +1,62 @@
+package io.ashlar.ops.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.ashlar.ops.cli.OptionsPage;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+/** Fails if a command is added without deciding whether {@link SpaceIT} must run it. */
+class CopyOperationTest {
+
+    /** The commands that copy no data to a device. */
+    private static final List<String> COPY_NOTHING =
+            List.of(
+                    "volume (create|delete|undelete|etag|export|grow|handover|label|list|override)",
+                    "volume (publish|reconnect|rekey|rename|show|unpublish)",
+                    "snapshot (create|delete|diff|label|list|mark|schedule|schedules|unschedule)",
+                    "backup (claims|create|delete|list|prune|release|repair|tables|verify)",
+                    "backup (schedule|schedules|unschedule|run)",
+                    "replication (delete|demote|list|show)",
+                    "rewrite (abandon|list)",
+                    "server (list|remove|undrain|maintenance .*)",
+                    "device (adopt|describe|export|grow|inspect|remove|replace|undrain|verify)",
+                    "(remote|hold|job|token|metadata|config) .*",
+                    "bench|attach|detach|status|explain|doctor|resume|events|top|df|balance",
+                    "console|dev|completion|help|train");
+
+    /** The commands whose copies are those of a tested command: transfers, moves and restores. */
+    private static final List<String> SAME_COPIES =
+            List.of(
+                    "replication (promote|rejoin|set)",
+                    "device set-class|settings",
+                    "api|csi|runner");
+
+    private static Stream<String> commands(CommandLine command) {
+        return command.getSubcommands().isEmpty()
+                ? Stream.of(command.getCommandSpec().qualifiedName().replaceFirst("ashlar ", ""))
+                : command.getSubcommands().values().stream().flatMap(CopyOperationTest::commands);
+    }
+
+    @Test
+    void everyCommandThatCopiesDataHasAnOperation() {
+        Pattern others =
+                Pattern.compile(
+                        String.join("|", COPY_NOTHING) + "|" + String.join("|", SAME_COPIES));
+        assertEquals(
+                commands(OptionsPage.ashlar())
+                        .filter(others.asMatchPredicate().negate())
+                        .distinct()
+                        .sorted()
+                        .toList(),
+                Stream.of(CopyOperation.values())
+                        .flatMap(each -> each.commands().stream())
+                        .distinct()
+                        .sorted()
+                        .toList(),
+                "add a CopyOperation for a new command, or list the command in this test");
+    }
+}
