@@ -50,6 +50,7 @@ import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeUsage;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.metadata.model.replication.GroupSettings;
 import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.metadata.model.replication.ReplicationView;
 import java.time.Duration;
@@ -855,6 +856,22 @@ public sealed interface Answer {
     /** The cluster's settings for deletion. */
     @Internal
     record Deletion(DeletionSettings settings) implements Answer {}
+
+    /**
+     * The settings of a group's volumes here, and those that the other cluster last had as the
+     * primary.
+     *
+     * @param schedules the id of each schedule in {@code own}; 0 if a selector manages it, or it
+     *     has other volumes too
+     */
+    @Internal
+    record ComparedSettings(GroupSettings own, List<Long> schedules, GroupSettings peer)
+            implements Answer {
+        /** Copies the list. */
+        public ComparedSettings {
+            schedules = List.copyOf(schedules);
+        }
+    }
 
     /** The identity that a volume has adopted; empty if it has its own. */
     @Internal

@@ -44,6 +44,7 @@ import io.ashlar.metadata.model.UnlistedMirror;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeVersion;
+import io.ashlar.metadata.model.replication.GroupSettings;
 import io.ashlar.metadata.model.replication.PeerCall;
 import io.ashlar.metadata.model.replication.RemoteSettings;
 import io.ashlar.metadata.model.replication.ReplicationSettings;
@@ -1183,6 +1184,40 @@ public sealed interface Command {
     /** Replaces the cluster's settings for deletion. Answered with {@code Done}. */
     @Internal
     record ConfigureDeletion(DeletionSettings settings) implements Command {}
+
+    /**
+     * Appends volumes to a replication group at its primary. Those that it has already are skipped.
+     */
+    @Internal
+    record AddToReplication(String name, List<String> volumes, UUID request) implements Command {
+        /** Copies the list. */
+        public AddToReplication {
+            volumes = List.copyOf(volumes);
+        }
+    }
+
+    /**
+     * A runner gives a replica the volumes of its primary: the first {@code kept} stay, and these
+     * new ones follow.
+     */
+    @Internal
+    record MatchVolumes(
+            String name, UUID id, long step, int kept, List<String> volumes, List<UUID> additions)
+            implements Command {
+        /** Copies the lists. */
+        public MatchVolumes {
+            volumes = List.copyOf(volumes);
+            additions = List.copyOf(additions);
+        }
+    }
+
+    /** A replica tells the primary how often it asks for a point. */
+    @Internal
+    record ReportPeriod(String name, UUID id, String remote, Period every) implements Command {}
+
+    /** A replica's runner records the settings of the primary's volumes. */
+    @Internal
+    record RecordPeerSettings(String name, UUID id, GroupSettings settings) implements Command {}
 
     /** Makes a volume show NVMe hosts the identity of the volume that it replaces. */
     @Internal

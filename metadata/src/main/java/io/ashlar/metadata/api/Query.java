@@ -563,6 +563,13 @@ public sealed interface Query {
     @Internal
     record ShowDeletion() implements Query {}
 
+    /**
+     * Asks for the settings of a replication group's volumes. The answer is {@link
+     * Answer.ComparedSettings}.
+     */
+    @Internal
+    record CompareSettings(String name) implements Query {}
+
     /** Asks which identity a volume shows to hosts. The answer is {@link Answer.Identity}. */
     @Internal
     record ReadIdentity(VolumeId volume) implements Query {}

@@ -246,6 +246,18 @@ public final class Chronicle {
                                                     "",
                                                     0,
                                                     e.from()));
+            case Event.ReplicaRenamed e ->
+                    e.from().equals(e.to())
+                            ? NOTHING
+                            : () ->
+                                    List.of(
+                                            row(
+                                                    NewsKind.VOLUME_RENAMED,
+                                                    e.to(),
+                                                    "",
+                                                    "",
+                                                    0,
+                                                    e.from()));
             case Event.VolumeLabelled _, Event.SnapshotLabelled _ -> NOTHING;
             case Event.PointsDropped(Event.ReplicationChanged change, String text) ->
                     () ->
@@ -259,9 +271,15 @@ public final class Chronicle {
                                             text));
             case Event.ReplicationChanged e ->
                     ReplicationClusterEvents.watch(tables, e.row().name(), atMillis);
+            case Event.ReplicationRevised e ->
+                    ReplicationClusterEvents.watch(tables, e.row().name(), atMillis);
             case Event.ReplicationDeleted e ->
                     ReplicationClusterEvents.watch(tables, e.name(), atMillis);
-            case Event.RemoteChanged _, Event.IdleRecorded _, Event.IdentityAdopted _ -> NOTHING;
+            case Event.RemoteChanged _,
+                    Event.IdleRecorded _,
+                    Event.IdentityAdopted _,
+                    Event.PeerSettingsRecorded _ ->
+                    NOTHING;
             case Event.TokenCreated e -> TokenClusterEvents.created(e, atMillis);
             case Event.TokenRevoked e -> TokenClusterEvents.revoked(tables, e, atMillis);
             case Event.Delegated e ->

@@ -2,6 +2,7 @@ package io.ashlar.metadata.catalog;
 
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
 import io.ashlar.metadata.model.RunnerRow;
@@ -91,6 +92,7 @@ public final class JobScheduler {
         List<JobRow> waiting =
                 jobs.values().stream()
                         .filter(job -> isDue(job, now, nanos))
+                        .filter(job -> !ReplicationRule.pauses(tables, job.volumes()))
                         .sorted(Comparator.comparingLong(job -> job.state().startedMillis()))
                         .toList();
         backlog = waiting.stream().limit(MAX_BACKLOG).map(JobRow::id).toList();

@@ -20,6 +20,7 @@ import io.ashlar.metadata.catalog.query.MaintenanceProgress;
 import io.ashlar.metadata.catalog.query.MirrorLists;
 import io.ashlar.metadata.catalog.query.OperationLists;
 import io.ashlar.metadata.catalog.query.Problems;
+import io.ashlar.metadata.catalog.query.ReplicatedSettings;
 import io.ashlar.metadata.catalog.query.ScheduleProblems;
 import io.ashlar.metadata.catalog.query.SelectorLists;
 import io.ashlar.metadata.catalog.query.ServerSpace;
@@ -107,6 +108,7 @@ public final class Reader {
                             new ReplicationHealth(new Health(tables, group.view(), Set.of()))::of);
             case Query.ReadIdentity q ->
                     new Answer.Identity(IdentityRule.adopted(tables, q.volume()));
+            case Query.CompareSettings q -> ReplicatedSettings.answer(tables, q);
             case Query.ListRemotes _ -> ReplicationRule.remotes(tables);
             case Query.FindSnapshots q -> SnapshotSearch.answer(tables, q);
             case Query.ListSubsystems q -> SubsystemLists.answer(tables, q);

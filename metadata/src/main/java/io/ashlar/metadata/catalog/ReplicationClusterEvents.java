@@ -41,6 +41,9 @@ final class ReplicationClusterEvents {
                         "has the role "
                                 + row.state().role()
                                 + (row.state().forced() ? ", by force" : "")
+                                + (row.additions().isEmpty()
+                                        ? ""
+                                        : ", with " + row.volumes().size() + " volumes")
                                 + (row.isSplit() ? ", and a split brain" : ""))
                 .orElse("was deleted");
     }

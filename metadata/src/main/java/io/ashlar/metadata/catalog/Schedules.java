@@ -5,6 +5,7 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.HoldRule;
+import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerReport;
@@ -94,6 +95,9 @@ public final class Schedules {
         for (ScheduleRow schedule : schedules.values()) {
             if (inFlight.contains(schedule.id())) {
                 continue; // a schedule has one run in flight at a time
+            }
+            if (ReplicationRule.pauses(tables, schedule.volumes())) {
+                continue;
             }
             // Prune first: if snapshots take longer than the period, the schedule is always due.
             if (!schedule.equals(settled.get(schedule.id()))) {

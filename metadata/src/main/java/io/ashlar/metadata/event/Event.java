@@ -59,6 +59,7 @@ import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeVersion;
+import io.ashlar.metadata.model.replication.GroupSettings;
 import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import java.util.List;
@@ -1308,6 +1309,40 @@ public sealed interface Event {
         @Override
         public int level() {
             return Feature.UNDELETE.peerLevel();
+        }
+    }
+
+    /**
+     * Like {@link ReplicationChanged}, but the volumes may change, and every promotion keeps the
+     * points.
+     */
+    @Internal
+    record ReplicationRevised(ReplicationRow row, long losses) implements Event {
+        @Override
+        public int level() {
+            return Feature.REPLICATED_SETTINGS.peerLevel();
+        }
+    }
+
+    /**
+     * The other cluster of a group has told its settings, or the period that it keeps as the
+     * replica.
+     */
+    @Internal
+    record PeerSettingsRecorded(
+            String name, UUID id, GroupSettings settings, Optional<Period> every) implements Event {
+        @Override
+        public int level() {
+            return Feature.REPLICATED_SETTINGS.peerLevel();
+        }
+    }
+
+    /** A replica was renamed between two transfers, and its old names were freed. */
+    @Internal
+    record ReplicaRenamed(VolumeId volume, String from, String to) implements Event {
+        @Override
+        public int level() {
+            return Feature.REPLICATED_SETTINGS.peerLevel();
         }
     }
 

@@ -81,6 +81,11 @@ public enum Feature {
     SNAPSHOT_LABELS(12, 0),
     /** Volumes that show NVMe hosts the identity of their original. */
     DISK_IDENTITIES(14, 9),
+    /**
+     * Replication groups that gain volumes, keep their points in a planned move, and pass on
+     * settings.
+     */
+    REPLICATED_SETTINGS(14, 0),
     /** Compressed volumes. To the metadata peers, the setting is a label. */
     COMPRESSION(8, 8),
     /** Roles of replication, and lost blocks of snapshots, in the conditions of volumes. */

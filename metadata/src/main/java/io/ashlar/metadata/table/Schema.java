@@ -49,6 +49,7 @@ import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeSchedule;
 import io.ashlar.metadata.model.replication.ExtentReservation;
+import io.ashlar.metadata.model.replication.GroupSettings;
 import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.metadata.model.replication.ReplicatedVolume;
 import io.ashlar.metadata.model.replication.ReplicationRow;
@@ -522,6 +523,17 @@ public final class Schema {
                     "idle_reporters",
                     KeyFormat.SERVER,
                     KeyFormat.NUMBER.layout(),
+                    StorageFormat.DELETION);
+
+    /**
+     * What the other cluster of each replication group has told of its settings. An earlier release
+     * tells nothing, and has no row.
+     */
+    public static final TableSpec<String, GroupSettings> PEER_SETTINGS =
+            declare(
+                    "peer_settings",
+                    KeyFormat.TEXT,
+                    message(GroupSettings.class),
                     StorageFormat.DELETION);
 
     /** The other clusters, by name. */

@@ -7,6 +7,7 @@ import io.ashlar.metadata.model.DiskIdentity;
 import io.ashlar.metadata.model.IdentityRow;
 import io.ashlar.metadata.model.replication.ExtentReservation;
 import io.ashlar.metadata.model.replication.GroupRole;
+import io.ashlar.metadata.model.replication.GroupSettings;
 import io.ashlar.metadata.model.replication.PeerCall;
 import io.ashlar.metadata.model.replication.PointMarks;
 import io.ashlar.metadata.model.replication.PointTransfer;
@@ -80,6 +81,16 @@ final class PairReplication {
                                 new Command.DeleteReplication(GROUP, false),
                                 new Command.DeleteReplication(GROUP, true),
                                 new Command.RecordIdle(cluster.db, 1, 1),
+                                new Command.AddToReplication(GROUP, List.of("db"), ID),
+                                new Command.MatchVolumes(
+                                        GROUP,
+                                        ID,
+                                        group().map(ReplicationRow::step).orElse(0L),
+                                        1,
+                                        List.of(),
+                                        List.of()),
+                                new Command.ReportPeriod(GROUP, ID, REMOTE, PairCluster.HOURLY),
+                                new Command.RecordPeerSettings(GROUP, ID, GroupSettings.UNKNOWN),
                                 new Command.AdoptIdentity(
                                         new IdentityRow(
                                                 cluster.db,

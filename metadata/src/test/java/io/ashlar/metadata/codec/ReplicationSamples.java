@@ -8,6 +8,9 @@ import io.ashlar.metadata.model.IdentityRow;
 import io.ashlar.metadata.model.replication.CommonPoint;
 import io.ashlar.metadata.model.replication.ExtentReservation;
 import io.ashlar.metadata.model.replication.GroupRole;
+import io.ashlar.metadata.model.replication.GroupSettings;
+import io.ashlar.metadata.model.replication.MemberSchedule;
+import io.ashlar.metadata.model.replication.MemberSettings;
 import io.ashlar.metadata.model.replication.PointMarks;
 import io.ashlar.metadata.model.replication.PointTransfer;
 import io.ashlar.metadata.model.replication.RemoteRow;
@@ -18,6 +21,7 @@ import io.ashlar.metadata.model.replication.ReplicationSettings;
 import io.ashlar.metadata.model.replication.ReplicationState;
 import io.ashlar.metadata.model.replication.ReplicationStatus;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -34,6 +38,25 @@ final class ReplicationSamples {
                     "failure");
     static final IdentityRow IDENTITY =
             new IdentityRow(new VolumeId(1), new DiskIdentity(new ClusterId(ID), new VolumeId(2)));
+    static final GroupSettings SETTINGS =
+            new GroupSettings(
+                    List.of(
+                            new MemberSettings(
+                                    "db",
+                                    true,
+                                    "identity",
+                                    3,
+                                    2,
+                                    2,
+                                    "ssd",
+                                    true,
+                                    100,
+                                    200,
+                                    300,
+                                    Map.of("a", "b"),
+                                    true,
+                                    true)),
+                    List.of(new MemberSchedule(List.of(0), 60, 5, 7)));
     static final ExtentReservation SPACE = new ExtentReservation(new ExtentId(3), 8192, 4096);
     private static final PointMarks MARKS =
             new PointMarks(9, 2, List.of("mark:1:0:AQI"), List.of(4096L));
@@ -70,13 +93,8 @@ final class ReplicationSamples {
                             List.of(SPACE),
                             false),
                     new ReplicationStatus(
-                            "cluster",
-                            Optional.of(GroupRole.DEMOTED),
-                            14,
-                            "failure",
-                            true,
-                            15,
-                            16));
+                            "cluster", Optional.of(GroupRole.DEMOTED), 14, "failure", true, 15, 16),
+                    List.of());
 
     private ReplicationSamples() {}
 }

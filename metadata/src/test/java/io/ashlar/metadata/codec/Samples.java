@@ -136,6 +136,7 @@ import io.ashlar.metadata.model.VolumeVersion;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.model.replication.GroupHealth;
 import io.ashlar.metadata.model.replication.GroupRole;
+import io.ashlar.metadata.model.replication.GroupSettings;
 import io.ashlar.metadata.model.replication.PeerCall;
 import io.ashlar.metadata.model.replication.ReplicatedVolume;
 import io.ashlar.metadata.model.replication.ReplicationSettings;
@@ -624,7 +625,17 @@ public final class Samples {
                 new Event.VolumeUndeleted(VOLUME, AT, "db", AT + 1),
                 new Event.VolumePurged(VOLUME, AT, "for space"),
                 new Event.VolumeProtected(VOLUME, true),
-                new Event.IdentityAdopted(ReplicationSamples.IDENTITY));
+                new Event.IdentityAdopted(ReplicationSamples.IDENTITY),
+                new Event.ReplicationRevised(
+                        ReplicationSamples.GROUP.withVolumes(
+                                List.of(VOLUME, new VolumeId(30)), List.of(UUID_1)),
+                        2),
+                new Event.PeerSettingsRecorded(
+                        "shop",
+                        ReplicationSamples.ID,
+                        ReplicationSamples.SETTINGS,
+                        Optional.of(new Period(60))),
+                new Event.ReplicaRenamed(VOLUME, "db", "old"));
     }
 
     static List<Command> commands() {
@@ -818,7 +829,13 @@ public final class Samples {
                 new Command.UndeleteVolume(VOLUME, "db"),
                 new Command.PurgeVolume(VOLUME, AT, "for space"),
                 new Command.ProtectVolume("db", true),
-                new Command.AdoptIdentity(ReplicationSamples.IDENTITY));
+                new Command.AdoptIdentity(ReplicationSamples.IDENTITY),
+                new Command.AddToReplication("shop", List.of("db"), UUID_1),
+                new Command.MatchVolumes(
+                        "shop", ReplicationSamples.ID, 3, 1, List.of("db"), List.of(UUID_1)),
+                new Command.ReportPeriod("shop", ReplicationSamples.ID, "dr", new Period(60)),
+                new Command.RecordPeerSettings(
+                        "shop", ReplicationSamples.ID, ReplicationSamples.SETTINGS));
     }
 
     private static final ServerReport REPORT =
@@ -989,7 +1006,8 @@ public final class Samples {
                 new Ask.Of(new Query.ShowDeletion()),
                 new Ask.Of(new Query.ListDeletedVolumes("d", "db~3", 5)),
                 new Ask.Of(new Query.ListAppliedSchedules(VOLUME)),
-                new Ask.Of(new Query.ReadIdentity(VOLUME)));
+                new Ask.Of(new Query.ReadIdentity(VOLUME)),
+                new Ask.Of(new Query.CompareSettings("shop")));
     }
 
     static List<Reply> replies() {
@@ -1487,8 +1505,10 @@ public final class Samples {
                         new Answer.Identity(Optional.of(ReplicationSamples.IDENTITY.identity()))),
                 new Reply.Answered(
                         new Answer.TablePart(
-                                List.of(new TableRow.Identity(ReplicationSamples.IDENTITY)),
-                                true)));
+                                List.of(new TableRow.Identity(ReplicationSamples.IDENTITY)), true)),
+                new Reply.Answered(
+                        new Answer.ComparedSettings(
+                                ReplicationSamples.SETTINGS, List.of(4L), GroupSettings.UNKNOWN)));
     }
 
     /** Puts one row into every table. */
@@ -1525,6 +1545,7 @@ public final class Samples {
         tables.table(Schema.REPLICATED).put(VOLUME, new ReplicatedVolume("shop", 1, 2, 3));
         tables.table(Schema.IDENTITIES).put(VOLUME, ReplicationSamples.IDENTITY);
         tables.table(Schema.IDENTITY_HOLDERS).put(ReplicationSamples.ID, VOLUME);
+        tables.table(Schema.PEER_SETTINGS).put("shop", ReplicationSamples.SETTINGS);
         tables.table(Schema.REPLICA_SPACE)
                 .put(ReplicationSamples.SPACE.extent(), ReplicationSamples.SPACE);
         tables.table(Schema.COMPRESSION_CHANGES).put("count", 3L);

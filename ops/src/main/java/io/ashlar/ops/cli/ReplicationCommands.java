@@ -2,6 +2,7 @@ package io.ashlar.ops.cli;
 
 import io.ashlar.common.config.Period;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command.AddToReplication;
 import io.ashlar.metadata.api.Command.ConfigureReplication;
 import io.ashlar.metadata.api.Command.CreateReplication;
 import io.ashlar.metadata.api.Command.DeleteReplication;
@@ -10,19 +11,28 @@ import io.ashlar.ops.action.Answers;
 import io.ashlar.ops.action.Arguments;
 import io.ashlar.ops.action.MetadataRequests;
 import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.replication.FailoverWarnings;
 import io.ashlar.ops.replication.ReplicaDrill;
 import io.ashlar.ops.replication.ReplicationGroups;
 import io.ashlar.ops.replication.RoleChanges;
+import io.ashlar.ops.replication.SharedClient;
+import io.ashlar.ops.replication.SiteRoles;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.ReplicationReport;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code ashlar replication}: the groups of volumes that are replicated with another cluster. */
 @Command(
@@ -50,6 +60,34 @@ final class ReplicationCommands {
 
         ReplicationSettings of(ReplicationSettings current) {
             return Arguments.checked(() -> current.with(every, keep));
+        }
+    }
+
+    /** The options with which {@code promote} and {@code demote} act on a whole site. */
+    static final class Site {
+        @Spec(Spec.Target.MIXEE)
+        private @Nullable CommandSpec command;
+
+        @Option(
+                names = "--all",
+                description =
+                        "Acts on all groups instead of one. A group that fails does not stop the others.")
+        private boolean all;
+
+        @Option(
+                names = "--remote",
+                paramLabel = "NAME",
+                description =
+                        "Limits --all to the groups of this remote. It is needed if there are several.")
+        private Optional<String> remote = Optional.empty();
+
+        boolean replaces(Optional<String> group) {
+            if (all == group.isPresent() || (remote.isPresent() && !all)) {
+                throw new ParameterException(
+                        Objects.requireNonNull(command).commandLine(),
+                        "name one GROUP, or give --all with an optional --remote");
+            }
+            return all;
         }
     }
 
@@ -83,6 +121,18 @@ final class ReplicationCommands {
         show(name);
     }
 
+    @Command(
+            name = "add",
+            description =
+                    "Adds volumes to a group at its primary. The replica copies only these in full.")
+    void add(
+            @Parameters(paramLabel = "GROUP") String name,
+            @Parameters(paramLabel = "VOLUME", arity = "1..*") List<String> volumes) {
+        AddToReplication command = new AddToReplication(name, volumes, UUID.randomUUID());
+        Answers.retryWhileUnavailable(() -> session.submit(command, Answer.Done.class));
+        show(name);
+    }
+
     @Command(name = "list", description = "Lists the groups with their roles and lag.")
     void list() {
         session.print(ReplicationReport.Listing.of(groups.all()));
@@ -90,7 +140,7 @@ final class ReplicationCommands {
 
     @Command(name = "show", description = "Shows a group, its transfer and its points.")
     void show(@Parameters(paramLabel = "GROUP") String name) {
-        session.print(groups.get(name).report());
+        session.print(new FailoverWarnings(session).report(groups.get(name)));
     }
 
     @Command(
@@ -136,8 +186,24 @@ final class ReplicationCommands {
             name = "demote",
             description =
                     "Ends all clients' access to a primary, so that its replica can be promoted without loss.")
-    void demote(@Parameters(paramLabel = "GROUP") String name) {
-        session.print(new RoleChanges(session, name).demote());
+    void demote(
+            @Parameters(paramLabel = "GROUP", arity = "0..1") Optional<String> name,
+            @Mixin Site site) {
+        if (site.replaces(name)) {
+            changeAll(site, SiteRoles::demote);
+        } else {
+            session.print(new RoleChanges(session, name.orElseThrow()).demote());
+        }
+    }
+
+    private void changeAll(Site site, Function<SiteRoles, SiteRoles.Outcome> change) {
+        SiteRoles.Outcome outcome =
+                session.withClient(client ->
+                        change.apply(
+                                new SiteRoles(
+                                        new SharedClient(client, session.tls()), site.remote)));
+        session.print(outcome.changed());
+        outcome.check();
     }
 
     @Command(
@@ -145,7 +211,8 @@ final class ReplicationCommands {
             description =
                     "Makes this cluster the primary. The other one must be demoted and reachable, unless --force is given.")
     void promote(
-            @Parameters(paramLabel = "GROUP") String name,
+            @Parameters(paramLabel = "GROUP", arity = "0..1") Optional<String> name,
+            @Mixin Site site,
             @Option(
                             names = "--force",
                             description =
@@ -163,7 +230,16 @@ final class ReplicationCommands {
                             description =
                                     "How long to wait for the promotion (default: ${DEFAULT-VALUE}).")
                     long timeout) {
-        RoleChanges changes = new RoleChanges(session, name);
+        if (site.replaces(name)) {
+            changeAll(
+                    site,
+                    roles -> {
+                        roles.checkLoss(!force || acceptLoss);
+                        return roles.promote(force, Duration.ofSeconds(timeout));
+                    });
+            return;
+        }
+        RoleChanges changes = new RoleChanges(session, name.orElseThrow());
         if (force) {
             changes.checkLoss(acceptLoss);
         }

@@ -57,6 +57,9 @@ final class GroupWorker {
     /** Whether an incomplete copy was discarded, and no copy has begun since. */
     private boolean discarded;
 
+    /** Whether this cycle has copied the settings of all volumes. */
+    private boolean settingsCopied;
+
     GroupWorker(
             String name,
             long runner,
@@ -77,8 +80,11 @@ final class GroupWorker {
     Next step() {
         Step step = new Step(groups.get(name));
         try {
-            return step.run();
+            Next next = step.run();
+            settingsCopied &= next != Next.AFTER_PERIOD;
+            return next;
         } catch (StorageException e) {
+            settingsCopied = false;
             copy = Optional.empty();
             if (e.code() != ErrorCode.FENCED) {
                 step.failed(e);
@@ -143,10 +149,26 @@ final class GroupWorker {
                                 newest.atMillis(),
                                 now));
             }
-            return beginCycle(
+            GroupOffer offer =
                     call(
                             PeerCall.Action.STATUS,
-                            state.isAtBase() ? state.base().orElseThrow().remote().point() : 0));
+                            state.isAtBase() ? state.base().orElseThrow().remote().point() : 0);
+            return offer.groupRole().offers() && !follow(offer) ? Next.NOW : beginCycle(offer);
+        }
+
+        /**
+         * Takes the primary's settings and volumes. Returns whether the group had those volumes
+         * already.
+         */
+        private boolean follow(GroupOffer offer) {
+            if (!settingsCopied || state.role() == GroupRole.PROMOTING) {
+                new SettingsCopy(metadata, row, offer).run(remote);
+            }
+            settingsCopied = offer.hasVolumesOf(row);
+            if (!settingsCopied) {
+                ReplicaCreation.of(metadata, row.remote(), remote).matchVolumes(row, offer);
+            }
+            return settingsCopied;
         }
 
         private Next beginCycle(GroupOffer offer) {
@@ -203,7 +225,7 @@ final class GroupWorker {
             }
             GroupOffer current =
                     offer.point().isPresent() ? offer : call(PeerCall.Action.REQUEST_POINT, 0);
-            if (current.point().isEmpty()) {
+            if (current.point().isEmpty() || !current.hasVolumesOf(row)) {
                 return Next.SOON;
             }
             LossGuard.protect(metadata, row, current);
@@ -218,11 +240,12 @@ final class GroupWorker {
 
         /** A replica that was deleted and created again has other volumes. */
         private boolean isOfThisCluster(PointMarks marks) {
-            return marks.marks().stream()
-                    .flatMap(mark -> SnapshotMark.parse(mark, group.cluster()).stream())
-                    .map(SnapshotMark::volume)
-                    .toList()
-                    .equals(row.volumes());
+            return marks.marks().size() <= row.volumes().size()
+                    && marks.marks().stream()
+                            .flatMap(mark -> SnapshotMark.parse(mark, group.cluster()).stream())
+                            .map(SnapshotMark::volume)
+                            .toList()
+                            .equals(row.volumes().stream().limit(marks.marks().size()).toList());
         }
 
         private Next transfer(PointTransfer transfer) {
@@ -304,7 +327,7 @@ final class GroupWorker {
         private PointCopy prepare(PointTransfer transfer) {
             PointMarks source = transfer.source();
             for (int i = 0; i < row.volumes().size(); i++) {
-                if (group.view().members().get(i).size() < source.sizes().get(i)) {
+                if (group.view().members().get(i).size() < source.size(i)) {
                     metadata.submit(
                             new Command.GrowVolume(row.volumes().get(i), source.sizes().get(i)),
                             Answer.Volume.class);
@@ -402,19 +425,7 @@ final class GroupWorker {
                                     status.lastMillis(),
                                     state.generation()));
             calling = false;
-            int volumes = row.volumes().size();
-            if (offer.volumes().size() != volumes
-                    || Stream.concat(
-                                    offer.point().stream().map(GroupOffer.OfferedPoint::marks),
-                                    offer.base().stream()
-                                            .flatMap(
-                                                    base -> Stream.of(base.local(), base.remote())))
-                            .anyMatch(marks ->
-                                    marks.marks().size() != volumes
-                                            || marks.sizes().size() != volumes)) {
-                throw new StorageException(
-                        ErrorCode.CORRUPT, "the remote's group has another number of volumes");
-            }
+            offer.check();
             status = status.withPeer(offer.cluster(), Optional.of(offer.groupRole()));
             return offer;
         }

@@ -4,11 +4,13 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import io.ashlar.common.config.Period;
 import io.ashlar.common.config.TextFile;
 import io.ashlar.common.config.TrustedAuthorities;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.model.replication.GroupSettings;
 import io.ashlar.metadata.model.replication.PeerCall;
 import io.ashlar.metadata.model.replication.RemoteSettings;
 import java.io.IOException;
@@ -75,6 +77,17 @@ final class HttpRemote implements RemoteCluster, AutoCloseable {
         return parse(
                 send(points(group), Optional.of(PeerMessages.PointRequest.of(call)), CALL_TIMEOUT),
                 GroupOffer.class);
+    }
+
+    @Override
+    public GroupSettings settings(String group, UUID id, Period every) {
+        return parse(
+                send(
+                        "/v1/replications/" + group + "/settings",
+                        Optional.of(
+                                new PeerMessages.SettingsRequest(id.toString(), every.seconds())),
+                        CALL_TIMEOUT),
+                GroupSettings.class);
     }
 
     private static String points(String group) {

@@ -63,6 +63,9 @@ public final class PeerMessages {
         }
     }
 
+    /** See {@link RemoteCluster#settings}. */
+    public record SettingsRequest(String id, long periodSeconds) {}
+
     /** See {@link PointReader#changes}. */
     public record ChangesRequest(String id, int volume, Optional<String> since, long offset) {}
 

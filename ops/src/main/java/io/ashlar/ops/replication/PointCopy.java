@@ -50,7 +50,7 @@ final class PointCopy {
     record Side(IntFunction<PointReader> readers, PointMarks marks, Optional<PointMarks> since) {
 
         ChangeList changes(int volume, long from) {
-            if (since.isEmpty()) {
+            if (since.isEmpty() || since.get().size(volume) == 0) {
                 return allocated(volume, from);
             }
             return since.get().marks().equals(marks.marks())
@@ -78,7 +78,7 @@ final class PointCopy {
         }
 
         private ChangeList list(int volume, Optional<String> mark, long from) {
-            long size = marks.sizes().get(volume);
+            long size = marks.size(volume);
             return from >= size
                     ? ChangeList.NONE
                     : readers.apply(volume).changes(mark, from).checked(from, size);
@@ -185,7 +185,7 @@ final class PointCopy {
 
     private static void addUndo(Side newest, Place at, ChangeList list, StoredEstimate sum) {
         if (list.bytes() <= ESTIMATED_UNDO_BYTES) {
-            long size = newest.marks.sizes().get(at.volume);
+            long size = newest.marks.size(at.volume);
             list.ranges().stream()
                     .filter(range -> range.offset() < size)
                     .forEach(range ->

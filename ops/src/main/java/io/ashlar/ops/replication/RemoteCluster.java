@@ -1,5 +1,7 @@
 package io.ashlar.ops.replication;
 
+import io.ashlar.common.config.Period;
+import io.ashlar.metadata.model.replication.GroupSettings;
 import io.ashlar.metadata.model.replication.PeerCall;
 import java.util.Map;
 import java.util.UUID;
@@ -16,6 +18,12 @@ public interface RemoteCluster {
     OfferedGroups groups();
 
     GroupOffer call(String group, PeerCall call);
+
+    /**
+     * Tells the primary the replica's period, and returns the settings of its volumes. An earlier
+     * release fails with {@code WRONG_VERSION}.
+     */
+    GroupSettings settings(String group, UUID id, Period every);
 
     /**
      * Returns a reader for the volume with this index. Its calls fail with {@code NOT_FOUND} once

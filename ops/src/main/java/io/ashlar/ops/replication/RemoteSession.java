@@ -132,6 +132,7 @@ final class RemoteSession implements AutoCloseable {
         private boolean isDue(ReplicationRow row, long nowMillis) {
             ReplicationState state = row.state();
             if (state.role() != began.state().role()
+                    || !row.settings().equals(began.settings())
                     || !row.status().peerRole().equals(began.status().peerRole())
                     || (state.role() == GroupRole.PROMOTING && row.status().failure().isEmpty())) {
                 return true;

@@ -7,6 +7,7 @@ import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ObjectNames;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.IntStream;
 
 /**
  * Creates the replicas of the groups that a remote offers. It never writes to a volume that it has
@@ -36,7 +38,7 @@ final class ReplicaCreation {
      * Marks a volume with the id of the group for which it was created, so that an interrupted
      * creation can continue.
      */
-    private static final String CREATED_FOR = "ashlar.io/replica-of";
+    static final String CREATED_FOR = "ashlar.io/replica-of";
 
     private final MetadataRequests metadata;
     private final RemoteRow row;
@@ -46,6 +48,17 @@ final class ReplicaCreation {
         this.metadata = metadata;
         this.row = row;
         this.remote = remote;
+    }
+
+    static ReplicaCreation of(MetadataRequests metadata, String name, RemoteCluster remote) {
+        RemoteRow row =
+                metadata.ask(new Query.ListRemotes(), Answer.Remotes.class).rows().stream()
+                        .filter(each -> each.name().equals(name))
+                        .findAny()
+                        .orElseThrow(() ->
+                                new StorageException(
+                                        ErrorCode.NOT_FOUND, "remote '" + name + "' was removed"));
+        return new ReplicaCreation(metadata, row, remote);
     }
 
     /** Accepts all new offers, and records the remote's id and the first failure. */
@@ -121,8 +134,51 @@ final class ReplicaCreation {
         if (offer.volumes().size() > ReplicationRow.MAX_VOLUMES) {
             throw new StorageException(ErrorCode.INVALID, "it has too many volumes");
         }
+        createMissing(offer.volumes(), id);
+        metadata.submit(
+                new Command.CreateReplication(
+                        name,
+                        id,
+                        row.name(),
+                        offer.volumes().stream().map(GroupOffer.OfferedVolume::name).toList(),
+                        settings,
+                        true),
+                Answer.Done.class);
+    }
+
+    /** Gives an existing replica the volumes that its primary has added. */
+    void matchVolumes(ReplicationRow group, GroupOffer offer) {
+        int kept = offer.commonVolumes(group);
+        List<GroupOffer.OfferedVolume> added =
+                offer.volumes().subList(kept, offer.volumes().size());
+        List<UUID> additions =
+                IntStream.range(kept, offer.volumes().size())
+                        .mapToObj(offer::addition)
+                        .flatMap(Optional::stream)
+                        .toList();
+        if (kept < group.volumes().size()) {
+            // The surplus volumes leave first, because they may have the names of the new ones.
+            added = List.of();
+            additions = List.of();
+        } else if (additions.size() < added.size()) {
+            throw new StorageException(
+                    ErrorCode.CORRUPT, "the remote's group has another number of volumes");
+        }
+        createMissing(added, group.id());
+        metadata.submit(
+                new Command.MatchVolumes(
+                        group.name(),
+                        group.id(),
+                        group.step(),
+                        kept,
+                        added.stream().map(GroupOffer.OfferedVolume::name).toList(),
+                        additions),
+                Answer.Done.class);
+    }
+
+    private void createMissing(List<GroupOffer.OfferedVolume> volumes, UUID id) {
         for (GroupOffer.OfferedVolume volume :
-                offer.volumes().stream().filter(each -> isMissing(each, id)).toList()) {
+                volumes.stream().filter(each -> isMissing(each, id)).toList()) {
             RemoteSettings wanted = row.settings();
             VolumePolicy policy =
                     new VolumePolicy(wanted.mirrors() == 0 ? volume.mirrors() : wanted.mirrors(), 1)
@@ -142,20 +198,14 @@ final class ReplicaCreation {
                             policy,
                             volume.blockSize());
         }
-        metadata.submit(
-                new Command.CreateReplication(
-                        name,
-                        id,
-                        row.name(),
-                        offer.volumes().stream().map(GroupOffer.OfferedVolume::name).toList(),
-                        settings,
-                        true),
-                Answer.Done.class);
     }
 
     private boolean isMissing(GroupOffer.OfferedVolume volume, UUID group) {
         Optional<VolumeRow> existing = metadata.findVolume(volume.name());
-        if (existing.filter(found -> !group.toString().equals(found.labels().get(CREATED_FOR)))
+        if (existing.filter(
+                        found ->
+                                !group.toString().equals(found.labels().get(CREATED_FOR))
+                                        || found.labels().containsKey(ReplicationRow.LABEL))
                 .isPresent()) {
             throw new StorageException(
                     ErrorCode.ALREADY_EXISTS,

@@ -44,11 +44,10 @@ public final class ReplicaDrill {
             String suffix,
             UUID request) {
         ReplicationView group = new ReplicationGroups(metadata).get(name).view();
-        List<String> clones =
-                group.members().stream().map(member -> member.name() + suffix).toList();
+
         List<String> points = group.state().points().stream().map(ReplicationPoint::name).toList();
         String point =
-                pointOf(metadata, clones.getFirst(), request)
+                pointOf(metadata, group.members().getFirst().name() + suffix, request)
                         .or(() ->
                                 points.reversed().stream()
                                         .filter(each -> wanted.orElse(each).equals(each))
@@ -62,8 +61,16 @@ public final class ReplicaDrill {
                                                 : "the points of group '%s' are %s"
                                                         .formatted(
                                                                 name, String.join(", ", points))));
+        int volumes =
+                group.state().points().stream()
+                        .filter(each -> each.name().equals(point))
+                        .findAny()
+                        .map(each -> new ReplicationGroups(metadata).volumesOf(group.row(), each))
+                        .orElse(group.members().size());
+        List<ReplicationView.Member> members = group.members().subList(0, volumes);
+        List<String> clones = members.stream().map(member -> member.name() + suffix).toList();
         try {
-            for (ReplicationView.Member member : group.members()) {
+            for (ReplicationView.Member member : members) {
                 if (pointOf(metadata, member.name() + suffix, request).isEmpty()) {
                     new VolumeCreation(metadata, Map.of(LABEL, request + "/" + point))
                             .createClone(

@@ -93,7 +93,7 @@ final class ReplicaRepair {
     }
 
     private static boolean canRead(PointCopy.Side source, int volume, LostRange range) {
-        long length = Math.min(range.length(), source.marks().sizes().get(volume) - range.offset());
+        long length = Math.min(range.length(), source.marks().size(volume) - range.offset());
         try {
             return length <= 0
                     || source.readers()

@@ -92,10 +92,27 @@ public final class ReplicationGroups {
                                         .formatted(id, volume.volume().name())));
     }
 
+    Answer.ComparedSettings settings(String name) {
+        return metadata.ask(new Query.CompareSettings(name), Answer.ComparedSettings.class);
+    }
+
+    /** Returns how many of a group's volumes a point has. It lacks those that were added later. */
+    int volumesOf(ReplicationRow row, ReplicationPoint point) {
+        int count = row.volumes().size();
+        while (count > row.initialVolumes()
+                && row.state().points().contains(point)
+                && volume(row.volumes().get(count - 1)).namedSnapshots().stream()
+                        .map(SnapshotRow::id)
+                        .noneMatch(point.snapshot(count - 1)::equals)) {
+            count--;
+        }
+        return count;
+    }
+
     PointMarks marks(Found group, ReplicationPoint point) {
         List<VolumeId> ids = group.row().volumes();
         List<SnapshotRow> snapshots =
-                IntStream.range(0, ids.size())
+                IntStream.range(0, volumesOf(group.row(), point))
                         .mapToObj(i -> snapshot(volume(ids.get(i)), point.snapshot(i)))
                         .toList();
         return new PointMarks(

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,14 +40,6 @@ public final class Replicator implements AutoCloseable {
     private final Thread thread =
             Thread.ofPlatform().daemon().name("replication").unstarted(this::loop);
     private volatile boolean closed;
-
-    private record SharedClient(MetadataClient client, Optional<TlsFiles> tls)
-            implements ClusterAccess {
-        @Override
-        public <R> R withClient(Function<MetadataClient, R> work) {
-            return work.apply(client);
-        }
-    }
 
     public Replicator(long runner, MetadataClient metadata, Optional<TlsFiles> tls) {
         this.runner = runner;

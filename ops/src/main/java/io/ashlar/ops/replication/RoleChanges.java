@@ -6,14 +6,19 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.model.replication.GroupRole;
+import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.model.replication.ReplicationStatus;
+import io.ashlar.metadata.model.replication.ReplicationView;
 import io.ashlar.metadata.model.replication.RoleChange;
 import io.ashlar.ops.action.Answers;
 import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.action.CoordinatorRefresh;
 import io.ashlar.ops.report.ReplicationReport;
+import io.ashlar.ops.report.Warning;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 
 /** Changes the role of a replication group, and waits until the change has taken effect. */
 public final class RoleChanges {
@@ -56,18 +61,36 @@ public final class RoleChanges {
                                     name,
                                     group.row().lagMillis(group.nowMillis()) / 1000,
                                     group.view()
-                                            .health()
-                                            .defect()
-                                            .map(why -> "; also, " + why)
-                                            .orElse("")));
+                                                    .health()
+                                                    .defect()
+                                                    .map(why -> "; also, " + why)
+                                                    .orElse("")
+                                            + new FailoverWarnings(cluster)
+                                                    .emptyVolumes(group.view()).stream()
+                                                            .map(empty -> "; " + empty.message())
+                                                            .collect(Collectors.joining())));
         }
     }
 
     /** Returns when clients can attach the volumes. */
     public ReplicationReport promote(boolean force, Duration timeout) {
         long startNanos = System.nanoTime();
-        ReplicationGroups.Found group =
-                request(force ? RoleChange.FORCE_PROMOTE : RoleChange.PROMOTE);
+        return awaitPromotion(beginPromotion(force), startNanos, timeout);
+    }
+
+    /** A requested promotion, with what the replica lacked before it. */
+    record Begun(boolean ofReplica, List<Warning> emptyVolumes) {}
+
+    Begun beginPromotion(boolean force) {
+        ReplicationView before = groups.get(name).view();
+        List<Warning> empty =
+                force ? new FailoverWarnings(cluster).emptyVolumes(before) : List.of();
+        request(force ? RoleChange.FORCE_PROMOTE : RoleChange.PROMOTE);
+        return new Begun(!before.state().role().offers(), empty);
+    }
+
+    ReplicationReport awaitPromotion(Begun begun, long startNanos, Duration timeout) {
+        ReplicationGroups.Found group = Answers.retryWhileUnavailable(() -> groups.get(name));
         while (group.row().state().role() == GroupRole.PROMOTING) {
             if (Duration.ofNanos(System.nanoTime() - startNanos).compareTo(timeout) > 0
                     || Thread.currentThread().isInterrupted()) {
@@ -98,7 +121,30 @@ public final class RoleChanges {
                                             ? "; if that cluster is lost, add --force"
                                             : ""));
         }
-        return served(group);
+        ReplicationRow row = group.row();
+        ReplicationReport report = served(group).with(begun.emptyVolumes);
+        return begun.ofReplica
+                ? report.with(
+                                Answers.retryWhileUnavailable(
+                                        () -> new FailoverWarnings(cluster).settings(row)))
+                        .with(remainingPoints(row))
+                : report;
+    }
+
+    private List<Warning> remainingPoints(ReplicationRow row) {
+        return groups.volume(row.volumes().getFirst()).namedSnapshots().stream()
+                .filter(snapshot ->
+                        row.state()
+                                .base()
+                                .filter(base -> base.local().point() == snapshot.id().value())
+                                .isPresent())
+                .map(_ ->
+                        new Warning(
+                                "points-remain",
+                                name,
+                                "the points of group '%s' remain as snapshots: delete them when you no longer need them"
+                                        .formatted(name)))
+                .toList();
     }
 
     private ReplicationReport served(ReplicationGroups.Found group) {

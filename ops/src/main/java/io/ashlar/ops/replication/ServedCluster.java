@@ -1,5 +1,6 @@
 package io.ashlar.ops.replication;
 
+import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
@@ -8,6 +9,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.metadata.model.replication.GroupSettings;
 import io.ashlar.metadata.model.replication.PeerCall;
 import io.ashlar.metadata.model.replication.ReplicationPoint;
 import io.ashlar.metadata.model.replication.ReplicationRow;
@@ -70,6 +72,7 @@ public final class ServedCluster implements RemoteCluster {
                 IntStream.range(0, found.row().volumes().size())
                         .mapToObj(i -> volume(found, i, views.get(i).volume()))
                         .toList(),
+                Optional.of(found.row().additions().stream().map(UUID::toString).toList()),
                 state.base(),
                 offered(found)
                         .map(point ->
@@ -78,6 +81,17 @@ public final class ServedCluster implements RemoteCluster {
                                         Math.max(0, found.nowMillis() - point.atMillis()),
                                         point.kind() == ReplicationPoint.Kind.FINAL)),
                 Optional.of(PrimaryLosses.of(views, found.view().health())));
+    }
+
+    @Override
+    public GroupSettings settings(String name, UUID id, Period every) {
+        metadata.submit(new Command.ReportPeriod(name, id, remote, every), Answer.Done.class);
+        GroupSettings settings = groups.settings(name).own();
+        if (!own(name, id).row().state().role().offers()) {
+            throw new StorageException(
+                    ErrorCode.CONFLICT, "group '" + name + "' is a replica here");
+        }
+        return settings;
     }
 
     private GroupOffer.OfferedVolume volume(

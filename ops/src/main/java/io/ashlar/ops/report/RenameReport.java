@@ -2,6 +2,7 @@ package io.ashlar.ops.report;
 
 import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.replication.ReplicationRow;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -41,6 +42,16 @@ public record RenameReport(
                             name,
                             "its backups so far stay under the name '%s', where no schedule prunes them; the next backup is a full one"
                                     .formatted(oldName)));
+        }
+        String group = volume.labels().get(ReplicationRow.LABEL);
+        if (group != null
+                && (!oldName.equals(name) || !before.formerNames().equals(volume.formerNames()))) {
+            problems.add(
+                    new Warning(
+                            "replication",
+                            name,
+                            "it stays in replication group '%s'; a volume that takes an old name of it is not replicated until you run 'ashlar replication add %s VOLUME' at the primary"
+                                    .formatted(group, group)));
         }
         return new RenameReport(
                 oldName, name, volume.id().value(), volume.formerNames(), List.copyOf(problems));

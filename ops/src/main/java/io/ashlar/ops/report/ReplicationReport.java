@@ -13,6 +13,7 @@ import io.ashlar.metadata.model.replication.ReplicationView;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** One replication group, as this cluster sees it. */
 @Internal
@@ -39,7 +40,10 @@ public record ReplicationReport(
         @JsonPropertyDescription("The data in the last transfer, before compression.")
                 long lastBytes,
         long lastMillis,
-        List<ReplicaPoint> points)
+        List<ReplicaPoint> points,
+        @JsonPropertyDescription(
+                        "What differs from the primary after a promotion. Lists of groups leave it empty.")
+                List<Warning> warnings)
         implements Report {
 
     /** The name of one snapshot of each volume, and the time of their content. */
@@ -69,7 +73,9 @@ public record ReplicationReport(
                             row.lagSeconds.map(lag -> lag + " s").orElse(""),
                             row.every,
                             String.join(",", row.volumes)));
-            return table.toString();
+            return table
+                    + Warning.text(
+                            replications.stream().flatMap(row -> row.warnings.stream()).toList());
         }
     }
 
@@ -120,7 +126,31 @@ public record ReplicationReport(
                                 new ReplicaPoint(
                                         point.name(),
                                         Instant.ofEpochSecond(point.atMillis() / 1000).toString()))
-                        .toList());
+                        .toList(),
+                List.of());
+    }
+
+    /** Returns a copy with more warnings. */
+    public ReplicationReport with(List<Warning> more) {
+        return new ReplicationReport(
+                name,
+                id,
+                remote,
+                volumes,
+                role,
+                remoteRole,
+                state,
+                generation,
+                every,
+                keep,
+                lagSeconds,
+                failure,
+                doneBytes,
+                totalBytes,
+                lastBytes,
+                lastMillis,
+                points,
+                Stream.concat(warnings.stream(), more.stream()).toList());
     }
 
     private static String state(ReplicationRow row, GroupHealth health, long nowMillis) {

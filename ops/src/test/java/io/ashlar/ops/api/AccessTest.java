@@ -117,6 +117,8 @@ class AccessTest {
             createReplication PVA {'name':'a-new','remote':'s','volumes':['VOLUME']}
             getReplication pvPVA
             changeReplication PVA {}
+            addToReplication PVA {'volumes':['VOLUME']}
+            exchangeSettings R {'id':'00000000-0000-0000-0000-000000000001','periodSeconds':30}
             deleteReplication PVA
             demoteReplication PVA
             promoteReplication PVA {}
@@ -270,7 +272,7 @@ class AccessTest {
                         .filter(probe -> probe.allowed.contains("P"))
                         .filter(probe -> !probe.on("x").equals(probe.on("y")))
                         .toList();
-        assertEquals(46, naming.size());
+        assertEquals(47, naming.size());
         for (Probe probe : naming) {
             ApiClient.Reply reply = tenant.send(probe.on("b-secret"));
             reply.expectProblem(403, "DENIED", "start with 'a-'");

@@ -76,14 +76,15 @@ class CatalogCommandsTest {
             remote set: SetRemote
             remote remove: RemoveRemote
             replication create: CreateReplication
+            replication add: AddToReplication
             replication set: ConfigureReplication
             replication delete: DeleteReplication
             replication test: CloneSnapshot DeleteVolume
             replication demote: ChangeRole
             replication promote: ChangeRole
             replication rejoin: ChangeRole
-            runner: RegisterRunner RemoveRunner RecordBackup EndJob StartDrill CreateDrillVolume DeleteDrillVolume EndDrill ReportCertificates ReportRemote CreateReplication AdvanceReplication
-            api: OnBehalf IfMatch RecordRequest StartOperation UpdateOperation ServePeer
+            runner: RegisterRunner RemoveRunner RecordBackup EndJob StartDrill CreateDrillVolume DeleteDrillVolume EndDrill ReportCertificates ReportRemote CreateReplication AdvanceReplication MatchVolumes RecordPeerSettings AdoptIdentity
+            api: OnBehalf IfMatch RecordRequest StartOperation UpdateOperation ServePeer ReportPeriod
             csi: CreateVolume CloneSnapshot GrowVolume ConfigureVolume DeleteVolume PublishVolume UnpublishVolume PlanSnapshots DeleteSnapshot
             """;
 

@@ -181,4 +181,45 @@ class ReplicationRemediesTest extends Remedies {
         assertContains(ashlar("hold list"), "active");
         finding("status", "db@point-1 is kept").run("hold release").assertGone();
     }
+
+    @Test
+    void aRenameSaysHowToReplicateTheVolumeThatTakesTheName() {
+        assertContains(ashlar("volume rename db db-old --force"), "ashlar replication add shop");
+        create("db", 3);
+
+        assertContains(ashlar("replication add shop db"), "db-old,db");
+    }
+
+    private List<String> roles() throws IOException {
+        return json(0, "replication list").findValuesAsText("role");
+    }
+
+    @Test
+    void oneCommandChangesTheRolesOfASite() throws IOException {
+        create("mail", 3);
+        ashlar("replication create mail mail --remote dr");
+        ashlar("volume publish mail --node n");
+
+        assertContains(
+                ashlar(1, "replication demote --all"), "1 of 2 groups failed", "volume unpublish");
+        assertEquals(List.of("primary", "demoted"), roles());
+        ashlar("volume unpublish mail --node n");
+        ashlar("replication demote --all");
+        assertContains(
+                ashlar(1, "replication promote --all --force"),
+                "'mail'",
+                "'shop'",
+                "--accept-loss");
+        assertEquals(List.of("demoted", "demoted"), roles());
+        ashlar("replication promote --all --force --accept-loss");
+        assertEquals(List.of("primary", "primary"), roles());
+
+        create("web", 3);
+        ashlar("token create third --role replication --remote third");
+        ashlar("replication create web web --remote third");
+        assertContains(ashlar(1, "replication demote --all"), "add --remote");
+        assertContains(ashlar(2, "replication demote"), "name one GROUP");
+        ashlar("replication demote --all --remote third");
+        assertEquals(List.of("primary", "primary", "demoted"), roles());
+    }
 }

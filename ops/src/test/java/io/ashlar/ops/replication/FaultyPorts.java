@@ -1,10 +1,12 @@
 package io.ashlar.ops.replication;
 
+import io.ashlar.common.config.Period;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.replication.GroupSettings;
 import io.ashlar.metadata.model.replication.PeerCall;
 import io.ashlar.metadata.model.replication.PointTransfer;
 import io.ashlar.ops.action.MetadataRequests;
@@ -86,6 +88,11 @@ final class FaultyPorts implements MetadataRequests, RemoteCluster, ReplicaVolum
                     c.status());
         }
         return command;
+    }
+
+    @Override
+    public GroupSettings settings(String group, UUID id, Period every) {
+        return faulty(() -> remote.settings(group, id, every));
     }
 
     @Override

@@ -343,4 +343,58 @@ class GroupWorkerTest {
         assertEquals(GroupRole.PRIMARY, replica.state().role());
         assertFalse(replica.group().isSplit());
     }
+
+    @Test
+    void aPlannedMoveKeepsTheReplicasPoints() {
+        replicate();
+        write(primary, 2, 0);
+        demote();
+        List<SnapshotRow> points = replica.snapshots();
+
+        change(replica, RoleChange.PROMOTE);
+        cycle(replica, primary);
+
+        assertEquals(GroupRole.PRIMARY, replica.state().role());
+        assertEquals(4, points.size());
+        assertEquals(points, replica.snapshots());
+    }
+
+    @Test
+    void anAddedVolumeIsTheOnlyOneThatIsCopied() {
+        replicate();
+        String older = replica.state().points().getLast().name();
+        primary.add("index");
+        primary.disks().getLast().write(ModelSite.CLIENT, 0, 7);
+
+        cycle(replica, primary);
+
+        assertEquals(primary.content(), replica.content());
+        assertEquals(primary.settings(), replica.settings());
+        assertEquals(Blocks.SIZE, replica.group().status().lastBytes());
+        assertFalse(replica.disks().getLast().admits(ModelSite.CLIENT));
+        assertEquals(
+                List.of("data-a", "log-a"),
+                ReplicaDrill.run(replica, ModelSite.GROUP, Optional.of(older), "-a", new UUID(6, 1))
+                        .clones());
+        assertRefused("only at its one primary", () -> replica.add("other"));
+    }
+
+    @Test
+    void aVolumeThatOnlyTheFormerPrimaryHasAddedLeavesTheGroupIntact() {
+        replicate();
+        primary.add("old");
+        ModelSite.Disk old = primary.disks().getLast();
+        old.write(ModelSite.CLIENT, 0, 7);
+        change(replica, RoleChange.FORCE_PROMOTE);
+        replica.add("new");
+        replica.disks().getLast().write(ModelSite.CLIENT, 0, 8);
+        cycle(replica, primary);
+
+        change(primary, RoleChange.REJOIN);
+        cycle(primary, replica);
+
+        assertEquals(replica.content(), primary.content());
+        assertEquals(7, old.live.content().getFirst());
+        assertTrue(old.admits(ModelSite.CLIENT));
+    }
 }

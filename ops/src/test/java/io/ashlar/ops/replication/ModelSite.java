@@ -34,6 +34,7 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.SpaceLimits;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.replication.GroupSettings;
 import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.metadata.model.replication.RemoteSettings;
 import io.ashlar.metadata.model.replication.ReplicationRow;
@@ -47,13 +48,16 @@ import java.io.Writer;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -65,6 +69,8 @@ final class ModelSite implements MetadataRequests, ReplicaVolumes {
     static final String REMOTE = "other";
     static final RemoteSettings SETTINGS =
             new RemoteSettings(List.of("https://other.example"), "/token", "", "", 0, 0, 2);
+
+    static final int MAX_VOLUMES = 4;
 
     /** Stands for the publication number of a client of an unpublished volume. */
     static final long CLIENT = 0;
@@ -83,6 +89,8 @@ final class ModelSite implements MetadataRequests, ReplicaVolumes {
 
     /** Also has the deleted snapshots. */
     private final Map<SnapshotId, ModelImage> snapshots = new HashMap<>();
+
+    private final Set<SnapshotKey> taken = new HashSet<>();
 
     ModelSite(int number, LongSupplier clock) {
         catalog = new Catalog(new ClusterId(new UUID(1, number)), Duration.ofSeconds(2), clock);
@@ -223,12 +231,39 @@ final class ModelSite implements MetadataRequests, ReplicaVolumes {
     }
 
     List<List<Integer>> content() {
-        return disks().stream().map(disk -> disk.live.content()).toList();
+        return padded(disks().stream().map(disk -> disk.live));
     }
 
     List<List<Integer>> content(long point) {
-        return List.of(
-                image(new SnapshotId(point)).content(), image(new SnapshotId(point + 1)).content());
+        List<VolumeId> volumes = group().volumes();
+        return padded(
+                IntStream.range(0, volumes.size())
+                        .takeWhile(i ->
+                                i < group().initialVolumes()
+                                        || taken.contains(
+                                                new SnapshotKey(
+                                                        volumes.get(i), new SnapshotId(point + i))))
+                        .mapToObj(i -> image(new SnapshotId(point + i))));
+    }
+
+    /** A volume that has not been added counts as zeros. */
+    private static List<List<Integer>> padded(Stream<ModelImage> images) {
+        return Stream.concat(images, Stream.generate(ModelImage::new))
+                .limit(MAX_VOLUMES)
+                .map(ModelImage::content)
+                .toList();
+    }
+
+    /** Creates a volume, and adds it to the group. */
+    void add(String name) {
+        createVolume(name);
+        accept(
+                new Command.AddToReplication(
+                        GROUP, List.of(name), UUID.nameUUIDFromBytes(name.getBytes(UTF_8))));
+    }
+
+    GroupSettings settings() {
+        return new ReplicationGroups(this).settings(GROUP).own();
     }
 
     private ModelImage image(SnapshotId id) {
@@ -258,6 +293,7 @@ final class ModelSite implements MetadataRequests, ReplicaVolumes {
             long epoch = disk.open();
             disk.flush();
             snapshots.put(row.id(), disk.durable);
+            taken.add(row.key());
             accept(
                     new Command.SnapshotTaken(
                             row.volume(),

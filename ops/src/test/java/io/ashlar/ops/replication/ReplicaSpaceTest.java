@@ -2,15 +2,20 @@ package io.ashlar.ops.replication;
 
 import static io.ashlar.ops.replication.GroupWorkerTest.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.replication.GroupRole;
+import io.ashlar.metadata.model.replication.ReplicationPoint;
+import io.ashlar.metadata.model.replication.ReplicationSettings;
 import io.ashlar.metadata.model.replication.RoleChange;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
@@ -80,5 +85,48 @@ class ReplicaSpaceTest {
 
         assertTrue(reaches(() -> replica.state().role() == GroupRole.PRIMARY));
         assertEquals(point, replica.content());
+    }
+
+    /** Fills the replica with three points, of which the older two keep two blocks each. */
+    private List<ReplicationPoint> fillWithPoints() {
+        capacity = 10;
+        replica.accept(
+                new Command.ConfigureReplication(ModelSite.GROUP, ReplicationSettings.DEFAULT));
+        for (int value = 2; value <= 4; value++) {
+            assertTrue(catchesUp());
+            write(primary, value, 0, 1);
+        }
+        return replica.state().points();
+    }
+
+    @Test
+    void onlyTheOldestPointMakesRoomForANewOne() {
+        List<ReplicationPoint> before = fillWithPoints();
+        assertTrue(reaches(() -> replica.state().points().size() == 2));
+        // The device has not reported the freed space yet.
+        GroupWorkerTest.assertRefused("no room", () -> GroupWorkerTest.cycle(replica, primary));
+
+        assertTrue(catchesUp());
+        assertEquals(before.subList(1, 3), replica.state().points().subList(0, 2));
+    }
+
+    @Test
+    void noPointGoesIfTheTransferWouldStillNotFit() {
+        List<ReplicationPoint> before = fillWithPoints();
+        write(primary, 9, 0, 1, 2, 3, 4);
+
+        assertFalse(catchesUp());
+        assertEquals(before, replica.state().points());
+    }
+
+    @Test
+    void noPointGoesIfTheSettingForbidsIt() {
+        List<ReplicationPoint> before = fillWithPoints();
+        replica.accept(
+                new Command.ConfigureDeletion(new DeletionSettings(Optional.empty(), false)));
+
+        assertFalse(catchesUp());
+        assertEquals(before, replica.state().points());
+        GroupWorkerTest.assertNames("--keep", replica.group().status().failure());
     }
 }

@@ -12,6 +12,8 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.replication.GroupRole;
+import io.ashlar.metadata.model.replication.MemberSettings;
+import io.ashlar.metadata.model.replication.ReplicationPoint;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.model.replication.ReplicationState;
 import io.ashlar.metadata.model.replication.RoleChange;
@@ -22,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * One seed of the simulation of two clusters: clients, operators and faults act between and inside
@@ -129,9 +132,13 @@ final class TwoSiteSimulation {
                 mayFail(() -> side.change(forced ? RoleChange.FORCE_PROMOTE : RoleChange.PROMOTE));
             } else if (other == GroupRole.PRIMARY
                     && state.isAtBase()
-                    && side.site
-                            .content(state.points().getLast().id())
-                            .equals(side.other.content())) {
+                    && side.site.content(state.points().getLast().id()).equals(side.other.content())
+                    && side.hasSettingsOfOther()) {
+                delayed.forEach(TwoSiteSimulation::mayFail);
+                assertEquals(
+                        side.site.content(state.points().getLast().id()),
+                        side.site.content(),
+                        "a replica differs from its newest point after the delayed writes");
                 return;
             }
         }
@@ -149,6 +156,7 @@ final class TwoSiteSimulation {
 
         private final Set<GroupWorker> running = new HashSet<>();
         private ReplicationRow checked;
+        private final Set<String> pointsAtPromotion = new HashSet<>();
 
         Side(ModelSite site, ModelSite other) {
             this.site = site;
@@ -165,9 +173,9 @@ final class TwoSiteSimulation {
         }
 
         void act() {
-            int volume = random.nextInt(2);
+            int volume = random.nextInt(site.disks().size());
             ModelSite.Disk disk = site.disks().get(volume);
-            switch (random.nextInt(32)) {
+            switch (random.nextInt(34)) {
                 case 0, 1, 2, 3, 4, 5, 6, 7 -> write(volume, disk);
                 case 8, 9 -> site.disks().forEach(each -> each.release(random.nextInt(4) > 0));
                 case 10 -> {
@@ -196,8 +204,32 @@ final class TwoSiteSimulation {
                                                         RoleChange.PROMOTE,
                                                         RoleChange.REJOIN)));
                 case 16, 17, 18 -> followRunbook();
+                case 32 -> {
+                    if (site.disks().size() < ModelSite.MAX_VOLUMES
+                            && site.state().role().offers()) {
+                        site.add("added-" + ++values);
+                    }
+                }
+                case 33 ->
+                        site.accept(
+                                new Command.SetLabels(
+                                        disk.row().name(),
+                                        Map.of("key-" + ++values, "value"),
+                                        Set.of()));
                 default -> step(workers.getLast(), 1 + random.nextInt(12));
             }
+        }
+
+        boolean hasSettingsOfOther() {
+            List<MemberSettings> own = site.settings().volumes();
+            List<MemberSettings> wanted = other.settings().volumes();
+            return own.size() == wanted.size()
+                    && IntStream.range(0, own.size())
+                            .allMatch(i ->
+                                    own.get(i)
+                                            .labels()
+                                            .keySet()
+                                            .containsAll(wanted.get(i).labels().keySet()));
         }
 
         private void followRunbook() {
@@ -286,8 +318,22 @@ final class TwoSiteSimulation {
 
         private void check() {
             ReplicationState before = checked.state();
+            int volumesBefore = checked.volumes().size();
             checked = site.group();
             ReplicationState now = checked.state();
+            if (checked.volumes().size() < volumesBefore) {
+                assertTrue(forced, "a volume has left without a split brain");
+                reached.add("a volume leaves");
+            }
+            if (now.role() == GroupRole.PRIMARY) {
+                for (ReplicationPoint point : before.points()) {
+                    assertFalse(
+                            ReplicationRule.snapshots(site.catalog.tables(), checked, point)
+                                    .isEmpty(),
+                            "a promotion has deleted a point");
+                    pointsAtPromotion.add(point.name());
+                }
+            }
             assertTrue(
                     forced || !isWritable(site) || !isWritable(other),
                     "there are two writers without a forced promotion");
@@ -297,18 +343,26 @@ final class TwoSiteSimulation {
             now.newest()
                     .ifPresent(point ->
                             assertEquals(
-                                    2,
+                                    new ReplicationGroups(site).volumesOf(checked, point),
                                     ReplicationRule.snapshots(site.catalog.tables(), checked, point)
                                             .size(),
                                     "the newest point is gone"));
             assertTrue(
-                    forced || !now.role().offers() || site.snapshots().size() <= 2,
+                    forced
+                            || !now.role().offers()
+                            || site.snapshots().stream()
+                                            .filter(row -> !pointsAtPromotion.contains(row.name()))
+                                            .count()
+                                    <= checked.volumes().size(),
                     "a primary keeps more than one point");
             if (!now.base().equals(before.base()) && now.base().isPresent()) {
                 assertEquals(
                         other.content(now.base().get().remote().point()),
                         site.content(now.base().get().local().point()),
                         "a point differs from its source");
+                if (!checked.additions().isEmpty()) {
+                    reached.add("commit with an added volume");
+                }
                 before.transfer()
                         .ifPresent(transfer ->
                                 reached.add(

@@ -22,6 +22,8 @@ class TwoSiteSimulationTest {
                 new HashSet<>(
                         Set.of(
                                 "first commit",
+                                "commit with an added volume",
+                                "a volume leaves",
                                 "commit after RECEIVED",
                                 "commit after FINAL",
                                 "commit after DIVERGED",

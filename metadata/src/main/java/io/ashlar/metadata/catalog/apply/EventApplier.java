@@ -37,6 +37,9 @@ public final class EventApplier {
             case Event.PointsDropped e -> ReplicationChanges.changed(tables, e.change());
             case Event.ReplicationDeleted e -> ReplicationChanges.deleted(tables, e);
             case Event.IdentityAdopted e -> IdentityChanges.adopted(tables, e);
+            case Event.ReplicationRevised e -> ReplicationChanges.revised(tables, e);
+            case Event.PeerSettingsRecorded e -> ReplicationChanges.peerSettings(tables, e);
+            case Event.ReplicaRenamed e -> NamingChanges.renamed(tables, e);
             case Event.IdleRecorded e -> ReplicationChanges.idle(tables, e);
             case Event.SnapshotLabelled e -> SnapshotChanges.labelled(tables, e);
             case Event.SnapshotPublished e -> SnapshotChanges.published(tables, e);

@@ -6,6 +6,7 @@ import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
 import io.ashlar.metadata.catalog.rules.CompressionRule;
 import io.ashlar.metadata.catalog.rules.QuotaRule;
 import io.ashlar.metadata.catalog.rules.RenameRule;
+import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.VolumeCompression;
@@ -13,6 +14,7 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Tables;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Applies the events that change a volume's name or labels. */
 final class NamingChanges {
@@ -20,13 +22,25 @@ final class NamingChanges {
     private NamingChanges() {}
 
     static ApplyResult renamed(Tables tables, Event.VolumeRenamed e) {
+        return rename(tables, e, volume -> RenameRule.user(tables, volume).isPresent());
+    }
+
+    static ApplyResult renamed(Tables tables, Event.ReplicaRenamed e) {
+        return rename(
+                tables,
+                new Event.VolumeRenamed(e.volume(), e.from(), e.to(), true),
+                volume -> !ReplicationRule.isBetweenTransfers(tables, volume.id()));
+    }
+
+    private static ApplyResult rename(
+            Tables tables, Event.VolumeRenamed e, Predicate<VolumeRow> inUse) {
         Optional<VolumeRow> row =
                 tables.volumes().get(e.volume()).filter(v -> v.live() && v.name().equals(e.from()));
         if (row.isEmpty() || RenameRule.isTaken(tables, e.to(), e.volume())) {
             return new Stale("volume " + e.volume() + " or the name '" + e.to() + "' changed");
         }
         VolumeRow volume = row.get();
-        if (e.release() && RenameRule.user(tables, volume).isPresent()) {
+        if (e.release() && inUse.test(volume)) {
             return new Stale("volume " + e.volume() + " is in use");
         }
         List<String> former = e.release() ? List.of() : RenameRule.formerNames(volume, e.to());

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.apply;
 
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.rules.HoldRule;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
@@ -47,12 +48,20 @@ final class ReplicationChanges {
     }
 
     static ApplyResult changed(Tables tables, Event.ReplicationChanged e) {
-        ReplicationRow row = e.row();
+        return put(tables, e.row(), e.losses(), e.row().state().forced());
+    }
+
+    static ApplyResult revised(Tables tables, Event.ReplicationRevised e) {
+        return put(tables, e.row(), e.losses(), /* promotionKeepsPoints= */ true);
+    }
+
+    private static ApplyResult put(
+            Tables tables, ReplicationRow row, long losses, boolean promotionKeepsPoints) {
         Optional<ReplicationRow> before = tables.table(Schema.REPLICATIONS).get(row.name());
         if (!before.map(old -> old.id().equals(row.id()) && old.version() + 1 == row.version())
                         .orElse(row.version() == 0)
                 || ReplicationRule.obstacle(tables, before, row).isPresent()
-                || ReplicationRule.losses(tables, row) != e.losses()) {
+                || ReplicationRule.losses(tables, row) != losses) {
             return new ApplyResult.Stale(
                     "replication group '" + row.name() + "' or its volumes changed");
         }
@@ -62,15 +71,17 @@ final class ReplicationChanges {
         if (before.isEmpty()) {
             setMembership(tables, row, true);
         }
-        // After a forced promotion, an older point may be the only good data.
+        // After a promotion, an older point may be the only good data.
         before.ifPresent(previous ->
                 release(
                         tables,
                         previous,
-                        state.role() == GroupRole.PRIMARY && state.forced()
+                        state.role() == GroupRole.PRIMARY && promotionKeepsPoints
                                 ? Stream.concat(old.points().stream(), state.held().stream())
                                         .toList()
                                 : state.held()));
+        before.filter(previous -> !previous.volumes().equals(row.volumes()))
+                .ifPresent(previous -> changeVolumes(tables, previous, row));
         if (old.content() == ReplicationState.Content.MIXED && state.content() != old.content()) {
             endLossReports(tables, row);
         }
@@ -102,6 +113,18 @@ final class ReplicationChanges {
                 .forEach(extent ->
                         MemberChanges.lossReported(extent, extent.lossyActivations())
                                 .ifPresent(next -> tables.extents().put(next.id(), next)));
+    }
+
+    private static void changeVolumes(Tables tables, ReplicationRow before, ReplicationRow next) {
+        ReplicationRow leaving = without(before, next.volumes());
+        publish(tables, leaving, false);
+        setMembership(tables, leaving, false);
+        setMembership(tables, without(next, before.volumes()), true);
+    }
+
+    private static ReplicationRow without(ReplicationRow row, List<VolumeId> volumes) {
+        return row.withVolumes(
+                row.volumes().stream().filter(id -> !volumes.contains(id)).toList(), List.of());
     }
 
     private static void setMembership(Tables tables, ReplicationRow row, boolean member) {
@@ -221,6 +244,7 @@ final class ReplicationChanges {
         }
         setMembership(tables, row, false);
         tables.table(Schema.REPLICATIONS).remove(row.name());
+        tables.table(Schema.PEER_SETTINGS).remove(row.name());
         if (e.volumes()) {
             row.volumes()
                     .forEach(id ->
@@ -229,6 +253,25 @@ final class ReplicationChanges {
                                     tables.volumes().get(id).orElseThrow(),
                                     /* keepSnapshots= */ true));
         }
+        return DONE;
+    }
+
+    static ApplyResult peerSettings(Tables tables, Event.PeerSettingsRecorded e) {
+        Table<String, ReplicationRow> groups = tables.table(Schema.REPLICATIONS);
+        Optional<ReplicationRow> found =
+                groups.get(e.name()).filter(row -> row.id().equals(e.id()));
+        if (found.isEmpty()) {
+            return new ApplyResult.Stale("replication group '" + e.name() + "' was deleted");
+        }
+        tables.table(Schema.PEER_SETTINGS).put(e.name(), e.settings());
+        found.filter(row -> row.state().role().offers())
+                .ifPresent(row ->
+                        groups.put(
+                                e.name(),
+                                row.next(
+                                        row.settings().with(e.every(), Optional.empty()),
+                                        row.state(),
+                                        row.status())));
         return DONE;
     }
 

@@ -150,6 +150,10 @@ public final class CommandPlanner {
             case Command.AdvanceReplication c -> ReplicationPlans.advance(tables, leader, c);
             case Command.AdoptIdentity c -> IdentityPlans.adopt(tables, leader, c);
             case Command.DropPoints c -> PointSpacePlans.drop(tables, leader, c);
+            case Command.AddToReplication c -> GroupVolumePlans.add(tables, c);
+            case Command.MatchVolumes c -> GroupVolumePlans.match(tables, c);
+            case Command.ReportPeriod c -> PeerSettingsPlans.period(tables, c);
+            case Command.RecordPeerSettings c -> PeerSettingsPlans.settings(tables, c);
             case Command.RecordIdle c -> ReplicationPlans.idle(tables, c);
             case Command.LabelSnapshot c -> NamingPlans.label(tables, c);
             case Command.SetLabels c -> NamingPlans.label(tables, leader, c);

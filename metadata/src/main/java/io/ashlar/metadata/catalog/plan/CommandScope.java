@@ -187,6 +187,16 @@ record CommandScope(Role role, List<String> names, String text) {
                             Stream.concat(Stream.of(c.name()), c.volumes().stream()).toList(),
                             "replication group " + c.name() + " was created");
             case Command.ConfigureReplication c -> group(tables, c.name(), "was changed");
+            case Command.AddToReplication c -> {
+                CommandScope group = group(tables, c.name(), "has gained volumes");
+                yield new CommandScope(
+                        group.role,
+                        Stream.concat(group.names.stream(), c.volumes().stream()).toList(),
+                        group.text);
+            }
+            case Command.ReportPeriod c ->
+                    new CommandScope(
+                            Role.REPLICATION, List.of(RemoteRow.tokenPrefix(c.remote())), "");
             case Command.DeleteReplication c -> group(tables, c.name(), "was deleted");
             case Command.ChangeRole c ->
                     group(

@@ -8,9 +8,11 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Decision.Answered;
 import io.ashlar.metadata.catalog.plan.Decision.Proposed;
 import io.ashlar.metadata.catalog.rules.CompressionRule;
+import io.ashlar.metadata.catalog.rules.JobRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.RenameRule;
+import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Feature;
@@ -60,6 +62,13 @@ final class NamingPlans {
         OperationPlans.checkNoJob(tables, c.name(), leader.clockMillis());
         if (!volume.answersTo(c.newName())) {
             VolumePlans.checkUnused(tables, c.newName());
+        }
+        if (c.force()
+                && ReplicationRule.isBetweenTransfers(tables, volume.id())
+                && Views.namedSnapshots(tables, volume.id()).stream()
+                        .noneMatch(row -> JobRule.owns(tables, row))) {
+            checkServersForgetNames(tables);
+            return new Proposed(new Event.ReplicaRenamed(volume.id(), c.name(), c.newName()));
         }
         if (c.force()) {
             checkIdle(tables, volume);

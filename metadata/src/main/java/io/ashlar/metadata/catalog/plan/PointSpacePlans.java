@@ -6,8 +6,10 @@ import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.space.SpaceOrder;
+import io.ashlar.metadata.catalog.space.TransferRoom;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Feature;
+import io.ashlar.metadata.model.replication.ExtentReservation;
 import io.ashlar.metadata.model.replication.GroupRole;
 import io.ashlar.metadata.model.replication.ReplicationPoint;
 import io.ashlar.metadata.model.replication.ReplicationRow;
@@ -73,5 +75,29 @@ final class PointSpacePlans {
                             "dropped %s to free space on device %s".formatted(names, c.device())));
         }
         return decision;
+    }
+
+    /**
+     * Drops earlier points instead of beginning a transfer, or refuses it. The runner then asks
+     * again.
+     */
+    static Decision makeRoom(
+            TablesView tables,
+            LeaderView leader,
+            ReplicationRow row,
+            List<ExtentReservation> wanted,
+            String shortage) {
+        String remedy =
+                ReplicationRule.expendablePoints(tables, row).isEmpty()
+                        ? ""
+                        : "; if that lasts, add space, or keep fewer points with 'ashlar replication set %s --keep N'"
+                                .formatted(row.name());
+        return new TransferRoom(tables, leader)
+                .next(wanted)
+                .map(points -> drop(tables, leader, points))
+                .orElseThrow(() ->
+                        new Refusal(
+                                ErrorCode.NO_SPACE,
+                                "there is no room for the next point: " + shortage + remedy));
     }
 }

@@ -91,7 +91,8 @@ final class ReplicationPlans {
                         0,
                         0,
                         ReplicationState.of(c.replica() ? GroupRole.REPLICA : GroupRole.PRIMARY),
-                        ReplicationStatus.NONE));
+                        ReplicationStatus.NONE,
+                        List.of()));
     }
 
     static Decision configure(TablesView tables, Command.ConfigureReplication c) {
@@ -151,12 +152,11 @@ final class ReplicationPlans {
         if (writes(next) && !writes(row.state()) && !next.reverts()) {
             SnapshotPlans.checkServers(
                     tables, leader.reports(), Feature.REPLICATION, "replication");
-            SpaceRule.shortage(tables, leader, next.reserved())
-                    .ifPresent(reason -> {
-                        throw new Refusal(
-                                ErrorCode.NO_SPACE,
-                                "there is no room for the next point: " + reason);
-                    });
+            Optional<String> shortage = SpaceRule.shortage(tables, leader, next.reserved());
+            if (shortage.isPresent()) {
+                return PointSpacePlans.makeRoom(
+                        tables, leader, row, next.reserved(), shortage.get());
+            }
         }
         // The replica reports a primary's lag, and may just have done so.
         ReplicationStatus status =
@@ -168,11 +168,15 @@ final class ReplicationPlans {
         if (!next.newest().equals(c.state().newest())) {
             status = status.syncedAt(next.newest().map(ReplicationPoint::atMillis).orElse(0L));
         }
-        return changed(
-                tables,
-                row,
-                retained(tables, row, next, row.settings().keep()),
-                status.failed(Utf8.oneLine(status.failure(), MAX_FAILURE), status.unreachable()));
+        status = status.failed(Utf8.oneLine(status.failure(), MAX_FAILURE), status.unreachable());
+        // Until all peers are upgraded, a planned promotion deletes the points.
+        int level = Feature.REPLICATED_SETTINGS.peerLevel();
+        if (next.role() == GroupRole.PRIMARY
+                && !row.state().points().isEmpty()
+                && (tables.tally().level() >= level || leader.peersBelow(level).isEmpty())) {
+            return revised(tables, row, row.next(row.settings(), next, status));
+        }
+        return changed(tables, row, retained(tables, row, next, row.settings().keep()), status);
     }
 
     private static boolean writes(ReplicationState state) {
@@ -231,11 +235,22 @@ final class ReplicationPlans {
 
     private static Decision proposed(
             TablesView tables, Optional<ReplicationRow> before, ReplicationRow next) {
+        checkVolumes(tables, before, next);
+        return new Decision.Proposed(
+                new Event.ReplicationChanged(next, ReplicationRule.losses(tables, next)));
+    }
+
+    static Decision revised(TablesView tables, ReplicationRow before, ReplicationRow next) {
+        checkVolumes(tables, Optional.of(before), next);
+        return new Decision.Proposed(
+                new Event.ReplicationRevised(next, ReplicationRule.losses(tables, next)));
+    }
+
+    private static void checkVolumes(
+            TablesView tables, Optional<ReplicationRow> before, ReplicationRow next) {
         ReplicationRule.obstacle(tables, before, next)
                 .ifPresent(why -> {
                     throw new Refusal(why);
                 });
-        return new Decision.Proposed(
-                new Event.ReplicationChanged(next, ReplicationRule.losses(tables, next)));
     }
 }

@@ -4,6 +4,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.DrillRule;
+import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.JobRow;
@@ -95,7 +96,9 @@ public final class DrillLists {
     static List<Problem> problems(TablesView tables, DrillRow row, long now) {
         List<Problem> problems = new ArrayList<>();
 
-        if (row.overdue(now) || row.state().failures() > 0) {
+        if (row.state().failures() > 0
+                || (row.overdue(now)
+                        && !ReplicationRule.pauses(tables, job(tables, row).volumes()))) {
             JobRow job = job(tables, row);
             for (VolumeId volume : job.volumes()) {
                 String name = Views.name(tables, volume);

@@ -4,6 +4,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.model.JobRow;
@@ -42,7 +43,8 @@ public final class JobLists {
     /** Reports a problem for each volume of a job that has failed or is overdue. */
     static List<Problem> problems(TablesView tables, JobRow job, long now) {
         List<Problem> problems = new ArrayList<>();
-        if (job.overdue(now) || !job.state().failure().isEmpty()) {
+        if ((job.overdue(now) || !job.state().failure().isEmpty())
+                && !ReplicationRule.pauses(tables, job.volumes())) {
             for (VolumeId volume : job.volumes()) {
                 String name = Views.name(tables, volume);
                 problems.add(

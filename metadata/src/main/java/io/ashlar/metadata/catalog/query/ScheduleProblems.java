@@ -5,6 +5,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.FlattenRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.ScheduleCounts;
 import io.ashlar.metadata.catalog.rules.SelectorRule;
 import io.ashlar.metadata.catalog.rules.Views;
@@ -116,7 +117,7 @@ public final class ScheduleProblems {
     }
 
     private static List<Problem> problems(TablesView tables, ScheduleRow schedule) {
-        if (schedule.failure().isEmpty()) {
+        if (schedule.failure().isEmpty() || ReplicationRule.pauses(tables, schedule.volumes())) {
             return List.of();
         }
         return schedule.volumes().stream()

@@ -159,6 +159,29 @@ public final class ReplicationRule {
                                 .formatted(Views.name(tables, volume), row.name(), row.name()));
     }
 
+    /**
+     * Whether a schedule of these volumes waits for a promotion. It then neither runs, nor deletes
+     * snapshots, nor is overdue.
+     */
+    public static boolean pauses(TablesView tables, List<VolumeId> volumes) {
+        return !volumes.isEmpty()
+                && volumes.stream()
+                        .allMatch(id ->
+                                groupOf(tables, id)
+                                        .filter(row -> row.state().role() != GroupRole.PRIMARY)
+                                        .isPresent());
+    }
+
+    /** Whether a volume is a replica that no runner has attached by its name. */
+    public static boolean isBetweenTransfers(TablesView tables, VolumeId volume) {
+        return groupOf(tables, volume)
+                .map(ReplicationRow::state)
+                .filter(state ->
+                        state.content() != ReplicationState.Content.OWN
+                                && state.transfer().isEmpty())
+                .isPresent();
+    }
+
     /** Whether a replica must grow to this size for its transfer. */
     static boolean needsSize(TablesView tables, VolumeId volume, long bytes) {
         return groupOf(tables, volume)
@@ -166,7 +189,7 @@ public final class ReplicationRule {
                         row.state()
                                 .transfer()
                                 .filter(transfer ->
-                                        transfer.source().sizes().get(row.volumes().indexOf(volume))
+                                        transfer.source().size(row.volumes().indexOf(volume))
                                                 == bytes))
                 .isPresent();
     }
@@ -184,7 +207,8 @@ public final class ReplicationRule {
                             ? Optional.of("a volume of the group was deleted")
                             : obstacle(
                                     tables,
-                                    before.map(ReplicationRow::state),
+                                    before.filter(row -> row.volumes().contains(id))
+                                            .map(ReplicationRow::state),
                                     next.state(),
                                     volume.get());
             if (reason.isPresent()) {

@@ -129,6 +129,11 @@ public final class SpaceRule {
                         tables,
                         leader,
                         wanted.stream().map(ExtentReservation::extent).collect(Collectors.toSet()));
+        return rule.shortage(rule.byDevice(wanted));
+    }
+
+    /** Returns what the reservations of a replica need on each device. */
+    public Map<DeviceId, Long> byDevice(List<ExtentReservation> wanted) {
         Map<DeviceId, Long> needs = new LinkedHashMap<>();
         for (ExtentReservation each : wanted) {
             tables.extents()
@@ -136,9 +141,9 @@ public final class SpaceRule {
                     .orElseThrow()
                     .mirrors()
                     .forEach(mirror ->
-                            needs.merge(rule.deviceOf(mirror), each.remainingBytes(), Long::sum));
+                            needs.merge(deviceOf(mirror), each.remainingBytes(), Long::sum));
         }
-        return rule.shortage(needs);
+        return needs;
     }
 
     private Optional<String> shortage(Map<DeviceId, Long> needs) {

@@ -17,4 +17,9 @@ public record PointMarks(long point, long count, List<String> marks, List<Long> 
         marks = List.copyOf(marks);
         sizes = List.copyOf(sizes);
     }
+
+    /** Returns the size of the volume with this index; 0 if it was added after the point. */
+    public long size(int volume) {
+        return volume < sizes.size() ? sizes.get(volume) : 0;
+    }
 }

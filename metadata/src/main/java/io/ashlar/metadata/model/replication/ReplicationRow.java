@@ -12,6 +12,8 @@ import java.util.UUID;
  * @param remote this cluster's name for the other one
  * @param version the number of changes of the row, for compare-and-set
  * @param step the number of changes of {@code state}, which a runner's transition must name
+ * @param additions for each volume that was appended later, the id of that request. It tells them
+ *     apart if both sides of a split brain have added some
  */
 public record ReplicationRow(
         String name,
@@ -23,7 +25,8 @@ public record ReplicationRow(
         long version,
         long step,
         ReplicationState state,
-        ReplicationStatus status) {
+        ReplicationStatus status,
+        List<UUID> additions) {
 
     /** The only node to which the volumes are published, unless the group is the primary. */
     public static final String NODE = "ashlar.io/replication";
@@ -40,9 +43,10 @@ public record ReplicationRow(
     /** A replica is late after three periods, but no sooner than a minute after one. */
     private static final long GRACE_MILLIS = 60_000;
 
-    /** Copies the list. */
+    /** Copies the lists. */
     public ReplicationRow {
         volumes = List.copyOf(volumes);
+        additions = List.copyOf(additions);
     }
 
     /** Returns the next version. */
@@ -60,13 +64,48 @@ public record ReplicationRow(
                 version + 1,
                 step + (newState.equals(state) ? 0 : 1),
                 newState,
-                newStatus);
+                newStatus,
+                additions);
     }
 
     /** Returns the same version with another state. */
     public ReplicationRow with(ReplicationState other) {
         return new ReplicationRow(
-                name, id, remote, volumes, settings, createdMillis, version, step, other, status);
+                name,
+                id,
+                remote,
+                volumes,
+                settings,
+                createdMillis,
+                version,
+                step,
+                other,
+                status,
+                additions);
+    }
+
+    /** Returns the same version with other volumes. */
+    public ReplicationRow withVolumes(List<VolumeId> others, List<UUID> added) {
+        return new ReplicationRow(
+                name,
+                id,
+                remote,
+                others,
+                settings,
+                createdMillis,
+                version,
+                step,
+                state,
+                status,
+                added);
+    }
+
+    /**
+     * Returns the number of volumes that the group was created with. Older points may lack the
+     * others.
+     */
+    public int initialVolumes() {
+        return volumes.size() - additions.size();
     }
 
     /** Returns the age of the replica's content, or that of the group before its first point. */

@@ -1,7 +1,9 @@
 package io.ashlar.metadata.model.replication;
 
+import io.ashlar.common.id.ExtentId;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -202,6 +204,20 @@ public record ReplicationState(
                             next.losses = sum;
                             next.content = content == Content.POINT ? Content.MIXED : content;
                         });
+    }
+
+    /**
+     * The group has other volumes, whose extents have {@code moreLosses} more lossy activations.
+     */
+    public ReplicationState withExtents(Set<ExtentId> extents, long moreLosses) {
+        return abandoned()
+                .change(next -> {
+                    next.losses += moreLosses;
+                    next.reserved =
+                            reserved.stream()
+                                    .filter(space -> extents.contains(space.extent()))
+                                    .toList();
+                });
     }
 
     /** The pending snapshots keep the volumes' content, which may now be overwritten. */

@@ -2,6 +2,7 @@ package io.ashlar.metadata.raft.metrics;
 
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.common.metrics.Meaning;
+import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
@@ -26,6 +27,9 @@ record BackupSample(
         Map<VolumeId, List<JobRow>> jobs = new HashMap<>();
         Map<VolumeId, Long> since = new HashMap<>();
         for (JobRow job : tables.jobs().rows()) {
+            if (ReplicationRule.pauses(tables, job.volumes())) {
+                continue;
+            }
             for (VolumeId volume : job.volumes()) {
                 jobs.computeIfAbsent(volume, _ -> new ArrayList<>()).add(job);
                 since.merge(volume, job.state().createdMillis(), Math::min);

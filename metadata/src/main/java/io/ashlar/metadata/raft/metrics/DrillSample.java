@@ -2,10 +2,12 @@ package io.ashlar.metadata.raft.metrics;
 
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.common.metrics.Meaning;
+import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -26,13 +28,14 @@ record DrillSample(
     static Map<String, DrillSample> of(TablesView tables, long now) {
         Map<String, DrillSample> all = new HashMap<>();
         for (DrillRow row : tables.table(Schema.DRILLS).rows()) {
+            List<VolumeId> volumes = tables.jobs().get(row.job()).orElseThrow().volumes();
             DrillSample sample =
                     new DrillSample(
                             Math.max(0, now - row.state().currentAsOf()) / 1000,
                             row.periodMillis() / 1000,
                             row.state().failures() > 0,
-                            row.overdue(now));
-            for (VolumeId id : tables.jobs().get(row.job()).orElseThrow().volumes()) {
+                            row.overdue(now) && !ReplicationRule.pauses(tables, volumes));
+            for (VolumeId id : volumes) {
                 tables.volumes()
                         .get(id)
                         .ifPresent(volume -> all.merge(volume.name(), sample, DrillSample::worst));

@@ -1,9 +1,12 @@
 package io.ashlar.ops.api.resource;
 
+import io.ashlar.common.config.Period;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.replication.GroupSettings;
 import io.ashlar.metadata.model.replication.RemoteRow;
+import io.ashlar.ops.action.Arguments;
 import io.ashlar.ops.api.route.Access;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Route;
@@ -73,6 +76,16 @@ final class RemoteRoutes {
                                 GroupOffer.class,
                                 (call, request) -> served(call).call(name(call), request.toCall())),
                 Route.of(
+                                "POST /v1/replications/{replication}/settings",
+                                "exchangeSettings",
+                                Access.REPLICATE,
+                                "Tells the replica's period, and returns the settings of the primary's volumes.")
+                        .answers(
+                                200,
+                                PeerMessages.SettingsRequest.class,
+                                GroupSettings.class,
+                                RemoteRoutes::settings),
+                Route.of(
                                 POINTS + "/{point}/changes",
                                 "listPointChanges",
                                 Access.REPLICATE,
@@ -108,6 +121,14 @@ final class RemoteRoutes {
                 .filter(remote -> remote.name().equals(call.path("remote")))
                 .findAny()
                 .orElseThrow(() -> call.notFound("remote"));
+    }
+
+    private static GroupSettings settings(Call call, PeerMessages.SettingsRequest request) {
+        return served(call)
+                .settings(
+                        name(call),
+                        PeerMessages.uuid(request.id()),
+                        Arguments.checked(() -> new Period(request.periodSeconds())));
     }
 
     private static String name(Call call) {

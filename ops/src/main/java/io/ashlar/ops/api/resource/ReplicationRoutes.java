@@ -17,6 +17,7 @@ import io.ashlar.ops.api.route.Page;
 import io.ashlar.ops.api.route.Paging;
 import io.ashlar.ops.api.route.Parameter;
 import io.ashlar.ops.api.route.Route;
+import io.ashlar.ops.replication.FailoverWarnings;
 import io.ashlar.ops.replication.ReplicaDrill;
 import io.ashlar.ops.replication.ReplicationGroups;
 import io.ashlar.ops.replication.RoleChanges;
@@ -47,6 +48,8 @@ final class ReplicationRoutes {
                     Optional<String> every,
             @JsonPropertyDescription("The points that this cluster retains as the replica.")
                     Optional<Integer> keep) {}
+
+    record AddedVolumes(List<String> volumes) {}
 
     record ReplicationChange(Optional<String> every, Optional<Integer> keep) {
         ReplicationSettings applyTo(ReplicationSettings current) {
@@ -91,7 +94,20 @@ final class ReplicationRoutes {
                                 ReplicationReport.class,
                                 ReplicationRoutes::create),
                 Route.of("GET " + ONE, "getReplication", Access.READ, "Shows a replication group.")
-                        .answers(200, ReplicationReport.class, call -> group(call).report()),
+                        .answers(
+                                200,
+                                ReplicationReport.class,
+                                call -> new FailoverWarnings(call.cluster()).report(group(call))),
+                Route.of(
+                                "POST " + ONE + "/volumes",
+                                "addToReplication",
+                                Access.CHANGE_VOLUMES,
+                                "Adds volumes to a group at its primary.")
+                        .answers(
+                                200,
+                                AddedVolumes.class,
+                                ReplicationReport.class,
+                                ReplicationRoutes::add),
                 Route.of(
                                 "PATCH " + ONE,
                                 "changeReplication",
@@ -202,6 +218,18 @@ final class ReplicationRoutes {
                                 false),
                         Answer.Done.class);
         return new ReplicationGroups(call.cluster()).get(wanted.name).report();
+    }
+
+    private static ReplicationReport add(Call call, AddedVolumes wanted) {
+        checkNoQuota(call);
+        call.cluster()
+                .submit(
+                        new Command.AddToReplication(
+                                name(call),
+                                wanted.volumes.stream().map(call::volume).toList(),
+                                UUID.randomUUID()),
+                        Answer.Done.class);
+        return group(call).report();
     }
 
     private static ReplicationReport change(Call call, ReplicationChange wanted) {

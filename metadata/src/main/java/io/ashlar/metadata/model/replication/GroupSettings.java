@@ -1,0 +1,25 @@
+package io.ashlar.metadata.model.replication;
+
+import java.util.List;
+
+/** The settings of a group's volumes at one cluster, and their snapshot schedules. */
+public record GroupSettings(List<MemberSettings> volumes, List<MemberSchedule> schedules) {
+
+    public static final GroupSettings UNKNOWN = new GroupSettings(List.of(), List.of());
+
+    /** Copies the lists, and checks the indexes. */
+    public GroupSettings {
+        volumes = List.copyOf(volumes);
+        schedules = List.copyOf(schedules);
+        int count = volumes.size();
+        if (count > ReplicationRow.MAX_VOLUMES
+                || schedules.stream()
+                        .anyMatch(each ->
+                                each.everySeconds() < 1
+                                        || each.volumes().stream()
+                                                .anyMatch(index -> index < 0 || index >= count))) {
+            throw new IllegalArgumentException(
+                    "a group has too many volumes, or an invalid schedule");
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.ashlar.metadata.model.replication;
+
+import io.ashlar.metadata.model.ScheduleRow;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * A snapshot schedule, as far as it concerns a replication group. It is sent between clusters.
+ *
+ * @param volumes indexes in the group, in ascending order
+ */
+public record MemberSchedule(List<Integer> volumes, long everySeconds, long atSeconds, int keep) {
+
+    /** Copies the list. */
+    public MemberSchedule {
+        volumes = List.copyOf(volumes);
+    }
+
+    public static MemberSchedule of(ScheduleRow row, ReplicationRow group) {
+        return new MemberSchedule(
+                row.volumes().stream()
+                        .map(group.volumes()::indexOf)
+                        .filter(index -> index >= 0)
+                        .sorted()
+                        .toList(),
+                row.every().seconds(),
+                row.atSeconds(),
+                row.keep());
+    }
+
+    /** Whether a cluster can have only one of the two. */
+    public boolean excludes(MemberSchedule other) {
+        return everySeconds == other.everySeconds && !Collections.disjoint(volumes, other.volumes);
+    }
+}

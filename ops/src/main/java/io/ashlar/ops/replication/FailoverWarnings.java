@@ -1,0 +1,126 @@
+package io.ashlar.ops.replication;
+
+import io.ashlar.common.config.Period;
+import io.ashlar.metadata.api.Rejections;
+import io.ashlar.metadata.model.Utf8;
+import io.ashlar.metadata.model.replication.GroupSettings;
+import io.ashlar.metadata.model.replication.MemberSchedule;
+import io.ashlar.metadata.model.replication.MemberSettings;
+import io.ashlar.metadata.model.replication.ReplicationRow;
+import io.ashlar.metadata.model.replication.ReplicationView;
+import io.ashlar.ops.action.MetadataRequests;
+import io.ashlar.ops.report.ReplicationReport;
+import io.ashlar.ops.report.Warning;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Lists what an application would find different after the promotion of a replica. */
+public final class FailoverWarnings {
+    private static final int MAX_TEXT = 600;
+
+    private final ReplicationGroups groups;
+
+    public FailoverWarnings(MetadataRequests metadata) {
+        this.groups = new ReplicationGroups(metadata);
+    }
+
+    /** Returns a group's report, with warnings if it is a replica that has a point. */
+    public ReplicationReport report(ReplicationGroups.Found group) {
+        return group.row().state().points().isEmpty()
+                ? group.report()
+                : group.report().with(emptyVolumes(group.view())).with(settings(group.row()));
+    }
+
+    /** Names the volumes that were added after the newest point. */
+    List<Warning> emptyVolumes(ReplicationView group) {
+        return group.state().newest().stream()
+                .flatMap(point ->
+                        group.members().stream().skip(groups.volumesOf(group.row(), point)))
+                .map(member ->
+                        warning(
+                                member.name(),
+                                "volume '%s' was added after the newest point, so a forced promotion leaves it empty"
+                                        .formatted(member.name())))
+                .toList();
+    }
+
+    List<Warning> settings(ReplicationRow row) {
+        return Rejections.ifSupported(() -> groups.settings(row.name()))
+                .filter(known -> !known.peer().equals(GroupSettings.UNKNOWN))
+                .map(known -> differences(known.own(), known.peer(), row.remote()))
+                .orElseGet(() ->
+                        List.of(
+                                warning(
+                                        row.name(),
+                                        "the settings, labels and schedules of group '%s' have not been copied, which needs release 0.3 on both clusters: check them with 'ashlar volume show'"
+                                                .formatted(row.name()))));
+    }
+
+    private static List<Warning> differences(GroupSettings own, GroupSettings peer, String remote) {
+        List<Warning> warnings = new ArrayList<>();
+        for (int i = 0; i < peer.volumes().size(); i++) {
+            MemberSettings source = peer.volumes().get(i);
+            if (i >= own.volumes().size()) {
+                warnings.add(
+                        warning(
+                                source.name(),
+                                "volume '%s' of remote '%s' has no replica"
+                                        .formatted(source.name(), remote)));
+                continue;
+            }
+            String name = own.volumes().get(i).name();
+            List<String> lacking = lacking(own.volumes().get(i), source);
+            for (MemberSchedule schedule : peer.schedules()) {
+                if (schedule.volumes().contains(i) && !own.schedules().contains(schedule)) {
+                    lacking.add(
+                            "snapshots every %s, keeping %s"
+                                    .formatted(
+                                            new Period(schedule.everySeconds()), schedule.keep()));
+                }
+            }
+            if (!lacking.isEmpty()) {
+                warnings.add(
+                        warning(
+                                name,
+                                "volume '%s' differs from that of remote '%s', which has: %s"
+                                        .formatted(name, remote, String.join("; ", lacking))));
+            }
+        }
+        return warnings;
+    }
+
+    private static List<String> lacking(MemberSettings own, MemberSettings source) {
+        List<String> lacking = new ArrayList<>();
+        if (!own.name().equals(source.name())) {
+            lacking.add("the name '" + source.name() + "'");
+        }
+        if (!own.identity().equals(source.identity())) {
+            lacking.add("another NVMe UUID");
+        }
+        if (own.mirrors() < source.mirrors()) {
+            lacking.add("--mirrors " + source.mirrors());
+        }
+        for (PolicySetting setting : PolicySetting.values()) {
+            if (!setting.isDefault(source) && !setting.of(own).equals(setting.of(source))) {
+                lacking.add(setting.of(source));
+            }
+        }
+        if (source.deleteProtection() && !own.deleteProtection()) {
+            lacking.add("delete protection");
+        }
+        if (source.backedUp() && !own.backedUp()) {
+            lacking.add("a backup schedule");
+        }
+        source.labels()
+                .forEach((key, value) -> {
+                    if (!value.equals(own.labels().get(key))) {
+                        lacking.add("the label " + key + "=" + value);
+                    }
+                });
+        return lacking;
+    }
+
+    private static Warning warning(String subject, String message) {
+        return new Warning("replica-differs", subject, Utf8.oneLine(message, MAX_TEXT));
+    }
+}

@@ -1,0 +1,301 @@
+package io.ashlar.ops.replication;
+
+import io.ashlar.common.config.Period;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.volume.SnapshotMark;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Rejections;
+import io.ashlar.metadata.model.DiskIdentity;
+import io.ashlar.metadata.model.IdentityRow;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.replication.CommonPoint;
+import io.ashlar.metadata.model.replication.GroupRole;
+import io.ashlar.metadata.model.replication.GroupSettings;
+import io.ashlar.metadata.model.replication.MemberSchedule;
+import io.ashlar.metadata.model.replication.MemberSettings;
+import io.ashlar.metadata.model.replication.PointMarks;
+import io.ashlar.metadata.model.replication.ReplicationRow;
+import io.ashlar.ops.action.Arguments;
+import io.ashlar.ops.action.MetadataRequests;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives a replica's volumes the names, identities, policies, labels and snapshot schedules of the
+ * primary's. A value follows if it is not set here, or equals the primary's previous one. Any other
+ * was chosen by this cluster's operator, and stays. {@link FailoverWarnings} reports what differs
+ * afterwards.
+ */
+final class SettingsCopy {
+    private static final Logger LOG = LoggerFactory.getLogger(SettingsCopy.class);
+
+    /** One volume here, at the primary, and at the primary when it was last asked. */
+    private record Member(
+            VolumeId id, MemberSettings own, MemberSettings source, MemberSettings previous) {
+        /** Its name while two volumes of the group swap theirs. */
+        String temporaryName() {
+            return "renaming-" + id.value();
+        }
+
+        boolean needsName() {
+            return !own.name().equals(source.name())
+                    && (own.name().equals(previous.name()) || own.name().equals(temporaryName()));
+        }
+    }
+
+    private final MetadataRequests metadata;
+    private final ReplicationGroups groups;
+    private final ReplicationRow row;
+    private final GroupOffer offer;
+
+    SettingsCopy(MetadataRequests metadata, ReplicationRow row, GroupOffer offer) {
+        this.metadata = metadata;
+        this.groups = new ReplicationGroups(metadata);
+        this.row = row;
+        this.offer = offer;
+    }
+
+    /**
+     * A failure does not stop the data, but a planned promotion does not go on with outdated
+     * settings.
+     */
+    void run(RemoteCluster remote) {
+        try {
+            Answer.ComparedSettings known = groups.settings(row.name());
+            Optional<GroupSettings> source =
+                    Rejections.ifSupported(
+                            () -> remote.settings(row.name(), row.id(), row.settings().every()));
+            if (source.isPresent()) {
+                copy(known, source.get());
+            } else if (known.peer().equals(GroupSettings.UNKNOWN)) {
+                copyIdentitiesFromMarks(known.own());
+            }
+        } catch (StorageException e) {
+            if (e.code() == ErrorCode.FENCED
+                    || (e.code() == ErrorCode.UNAVAILABLE
+                            && row.state().role() == GroupRole.PROMOTING)) {
+                throw e;
+            }
+            if (e.code() != ErrorCode.WRONG_VERSION) {
+                LOG.warn("cannot copy the settings of group {}: {}", row.name(), e.getMessage());
+            }
+        }
+    }
+
+    private void copy(Answer.ComparedSettings known, GroupSettings source) {
+        if (source.equals(known.own()) && source.equals(known.peer())) {
+            return;
+        }
+        // The call may have hung until after a forced promotion.
+        ReplicationRow current = groups.get(row.name()).row();
+        if (!current.id().equals(row.id()) || current.step() != row.step()) {
+            throw new StorageException(
+                    ErrorCode.FENCED,
+                    "replication group '" + row.name() + "' has changed meanwhile");
+        }
+        List<Member> members = new ArrayList<>();
+        for (int i = 0; i < Math.min(offer.commonVolumes(row), source.volumes().size()); i++) {
+            MemberSettings wanted = source.volumes().get(i);
+            Optional<MemberSettings> previous =
+                    known.peer().volumes().stream()
+                            .filter(each -> each.identity().equals(wanted.identity()))
+                            .findAny();
+            Member member =
+                    new Member(
+                            row.volumes().get(i),
+                            known.own().volumes().get(i),
+                            wanted,
+                            previous.orElse(wanted));
+            copyIdentity(i, member.own, wanted.identity());
+            copyPolicy(member, previous.isEmpty());
+            copyLabels(member);
+            copyProtection(member);
+            members.add(member);
+        }
+        copySchedules(known, source, members);
+        copyNames(members);
+        if (!source.equals(known.peer())) {
+            metadata.submit(
+                    new Command.RecordPeerSettings(row.name(), row.id(), source),
+                    Answer.Done.class);
+        }
+    }
+
+    /** Every volume of an earlier release has its own identity, and its marks have its id. */
+    private void copyIdentitiesFromMarks(GroupSettings own) {
+        List<String> marks =
+                offer.point()
+                        .map(GroupOffer.OfferedPoint::marks)
+                        .or(() -> row.state().base().map(CommonPoint::remote))
+                        .map(PointMarks::marks)
+                        .orElse(List.of());
+        IntStream.range(0, Math.min(marks.size(), row.initialVolumes()))
+                .forEach(i ->
+                        SnapshotMark.parse(marks.get(i))
+                                .ifPresent(mark ->
+                                        copyIdentity(
+                                                i,
+                                                own.volumes().get(i),
+                                                offer.cluster() + ":" + mark.volume().value())));
+    }
+
+    /**
+     * After a promotion under an earlier release, the hosts of each side know that side's identity.
+     */
+    private void copyIdentity(int index, MemberSettings own, String wanted) {
+        if (!own.identity().equals(wanted)
+                && (row.state().generation() == 0 || index >= row.initialVolumes())
+                && isCreatedAsReplica(row.volumes().get(index))) {
+            attempt(() ->
+                    new Command.AdoptIdentity(
+                            new IdentityRow(row.volumes().get(index), DiskIdentity.parse(wanted))));
+        }
+    }
+
+    private boolean isCreatedAsReplica(VolumeId id) {
+        return row.id().toString().equals(volume(id).labels().get(ReplicaCreation.CREATED_FOR));
+    }
+
+    /**
+     * A default is replaced only the first time, because an operator may return to it to end an
+     * outage. On a former primary, it was chosen too.
+     */
+    private void copyPolicy(Member member, boolean first) {
+        for (PolicySetting setting : PolicySetting.values()) {
+            boolean unset = setting.isDefault(member.own) && (first || setting.needsHardware());
+            if (!setting.matches(member.own, member.source)
+                    && (setting.matches(member.own, member.previous)
+                            || (unset && isCreatedAsReplica(member.id)))) {
+                VolumePolicy policy = volume(member.id).policy();
+                attempt(() ->
+                        new Command.ConfigureVolume(
+                                member.id, policy, setting.copy(member.source, policy)));
+            }
+        }
+    }
+
+    private void copyProtection(Member member) {
+        boolean wanted = member.source.deleteProtection();
+        if (member.own.deleteProtection() != wanted
+                && (wanted || member.previous.deleteProtection())) {
+            attempt(() -> new Command.ProtectVolume(member.own.name(), wanted));
+        }
+    }
+
+    private void copyLabels(Member member) {
+        Map<String, String> own = member.own.labels();
+        Predicate<String> follows =
+                key -> Objects.equals(own.get(key), member.previous.labels().get(key));
+        Map<String, String> set = new HashMap<>(member.source.labels());
+        set.entrySet().removeAll(own.entrySet());
+        set.keySet().removeIf(key -> own.containsKey(key) && !follows.test(key));
+        Set<String> removed =
+                own.keySet().stream()
+                        .filter(key ->
+                                !member.source.labels().containsKey(key) && follows.test(key))
+                        .collect(Collectors.toSet());
+        if (!set.isEmpty() || !removed.isEmpty()) {
+            attempt(() -> new Command.SetLabels(member.own.name(), set, removed));
+        }
+    }
+
+    /**
+     * A schedule that only changes its time or retention is set again, so that it keeps its
+     * snapshots.
+     */
+    private void copySchedules(
+            Answer.ComparedSettings known, GroupSettings source, List<Member> members) {
+        List<MemberSchedule> staying = new ArrayList<>();
+        for (int i = 0; i < known.schedules().size(); i++) {
+            MemberSchedule own = known.own().schedules().get(i);
+            long id = known.schedules().get(i);
+            if (id == 0
+                    || source.schedules().contains(own)
+                    || !known.peer().schedules().contains(own)) {
+                staying.add(own);
+            } else if (source.schedules().stream()
+                    .noneMatch(
+                            each -> each.excludes(own) && each.volumes().equals(own.volumes()))) {
+                attempt(() -> new Command.RemoveSchedule(id, false));
+            }
+        }
+        for (MemberSchedule wanted : source.schedules()) {
+            if (staying.stream().noneMatch(wanted::excludes)
+                    && wanted.volumes().stream().allMatch(index -> index < members.size())) {
+                List<String> names =
+                        wanted.volumes().stream()
+                                .map(index -> members.get(index).own.name())
+                                .toList();
+                attempt(() ->
+                        new Command.SetSchedule(
+                                names,
+                                new Period(wanted.everySeconds()),
+                                wanted.atSeconds(),
+                                wanted.keep()));
+            }
+        }
+    }
+
+    /**
+     * Old names are freed in a step of their own, which is refused while a server is down, and is
+     * repeated.
+     */
+    private void copyNames(List<Member> members) {
+        List<Member> renamed = members.stream().filter(Member::needsName).toList();
+        for (Member member : renamed) {
+            if (renamed.stream().anyMatch(other -> other.source.name().equals(member.own.name()))) {
+                rename(member, member.temporaryName(), true);
+            }
+        }
+        for (Member member : members) {
+            if (member.own.reservesNames() && member.own.name().equals(member.source.name())) {
+                freeNames(member);
+            }
+        }
+        for (Member member : renamed) {
+            rename(member, member.source.name(), false);
+            freeNames(member);
+        }
+    }
+
+    private void freeNames(Member member) {
+        if (!member.source.reservesNames()) {
+            rename(member, member.source.name(), true);
+        }
+    }
+
+    private void rename(Member member, String name, boolean force) {
+        attempt(() -> new Command.RenameVolume(volume(member.id).name(), name, force));
+    }
+
+    private VolumeRow volume(VolumeId id) {
+        return groups.volume(id).volume();
+    }
+
+    /** A value that is invalid, or that this cluster refuses, remains a difference. */
+    private void attempt(Supplier<Command> change) {
+        try {
+            metadata.submit(Arguments.checked(change), Answer.class);
+        } catch (StorageException e) {
+            if (e.code() == ErrorCode.UNAVAILABLE) {
+                throw e;
+            }
+            LOG.debug("a setting of group {} is not copied: {}", row.name(), e.getMessage());
+        }
+    }
+}
