@@ -17,6 +17,7 @@ class CopyOperationTest {
             List.of(
                     "volume (create|delete|undelete|etag|export|grow|handover|label|list|override)",
                     "volume (publish|reconnect|rekey|rename|show|unpublish)",
+                    "volume (protect|purge|unprotect)",
                     "snapshot (create|delete|diff|label|list|mark|schedule|schedules|unschedule)",
                     "backup (claims|create|delete|list|prune|release|repair|tables|verify)",
                     "backup (schedule|schedules|unschedule|run)",
