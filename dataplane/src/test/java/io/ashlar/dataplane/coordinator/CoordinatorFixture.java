@@ -85,6 +85,7 @@ final class CoordinatorFixture implements CoordinatorPort {
     private ExtentRow row;
     private Optional<ArrayDeque<Runnable>> withheldByMetadata = Optional.empty();
     private int asks;
+    private Optional<List<ExtentFlush>> idleReports = Optional.empty();
     private Optional<String> resigned = Optional.empty();
     private long now;
 
@@ -367,6 +368,22 @@ final class CoordinatorFixture implements CoordinatorPort {
     @Override
     public void flushed(ExtentFlush flush) {
         flushes.add(flush.position());
+    }
+
+    /** Turns the records of idle extents on, and returns the list that receives them. */
+    List<ExtentFlush> recordIdleExtents() {
+        idleReports = Optional.of(new ArrayList<>());
+        return idleReports.get();
+    }
+
+    @Override
+    public boolean recordsIdleExtents() {
+        return idleReports.isPresent();
+    }
+
+    @Override
+    public void idle(ExtentFlush flush) {
+        idleReports.orElseThrow().add(flush);
     }
 
     private void replan(List<SnapshotRow> snapshots) {

@@ -35,6 +35,9 @@ interface BugInjector {
     /** No bug. */
     BugInjector NONE = new BugInjector() {};
 
+    /** No bug, and no records of idle extents, which would change the course of a stored seed. */
+    BugInjector WITHOUT_IDLE_RECORDS = new BugInjector() {};
+
     /** The metadata leader executes a command of its own, or an operator's. */
     default Answer decides(Catalog catalog, Command command) {
         return catalog.submit(command);

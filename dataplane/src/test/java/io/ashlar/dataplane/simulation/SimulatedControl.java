@@ -71,7 +71,11 @@ final class SimulatedControl implements ControlPlane {
                             List.of(),
                             given -> {
                                 mustAnnounce = !(given instanceof Answer.Done);
-                                requestLease(volume, answer);
+                                if (mustAnnounce) {
+                                    answer.accept(given); // the process has not registered yet
+                                } else {
+                                    requestLease(volume, answer);
+                                }
                             })
                     .begin();
         } else {

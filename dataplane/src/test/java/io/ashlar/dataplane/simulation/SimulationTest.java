@@ -34,7 +34,7 @@ final class SimulationTest {
     /** A frozen server reads the flush when the client already has its next connection. */
     @Test
     void aFlushCountsForTheConnectionThatCarriedIt() {
-        assertClean(5_300_192_271L);
+        assertClean(5_300_192_271L, BugInjector.WITHOUT_IDLE_RECORDS);
     }
 
     /** A drain that is undone leaves a surplus mirror, which is in sync before a move's target. */
@@ -58,25 +58,25 @@ final class SimulationTest {
     /** A mirror returns again and again, while the clients are never idle. */
     @Test
     void aLaterResyncCopiesWhileClientsAreActive() {
-        assertClean(2_190_426_425L);
+        assertClean(2_190_426_425L, BugInjector.WITHOUT_IDLE_RECORDS);
     }
 
     /** A target lacks a lost version, gets it from a returning mirror, and is resynced again. */
     @Test
     void aSecondResyncKeepsAVersionThatItsTargetHasGained() {
-        assertClean(1_912_217_891);
+        assertClean(1_912_217_891, BugInjector.WITHOUT_IDLE_RECORDS);
     }
 
     /** The outage begins after the lease was released, and before the successor has it. */
     @Test
     void theOldCoordinatorServesWhileItsSuccessorWaitsForMetadata() {
-        assertClean(480);
+        assertClean(480, BugInjector.WITHOUT_IDLE_RECORDS);
     }
 
     /** The other member is lost, so the takeover waits until the operator keeps this one. */
     @Test
     void anOverrideKeepsAMemberWhoseRollbackWasNotDetected() {
-        assertClean(5_114_450);
+        assertClean(5_114_450, BugInjector.WITHOUT_IDLE_RECORDS);
     }
 
     /** A mirror is dropped while a fence waits, and a later epoch creates it again. */
@@ -100,7 +100,7 @@ final class SimulationTest {
     /** The outage interrupts a handover, and a third server then takes the lease for a snapshot. */
     @Test
     void clientsFindAThirdServerThatTakesTheLeaseDuringAHandover() {
-        assertClean(12_418_700);
+        assertClean(12_418_700, BugInjector.WITHOUT_IDLE_RECORDS);
     }
 
     /** The device is full and then fails, while its mirror is in sync. */
@@ -121,6 +121,13 @@ final class SimulationTest {
         assertClean(741_220_269);
     }
 
+    /** After a power cut, a process wants a lease before its registration is recorded. */
+    @Test
+    void anEarlyRequestForALeaseKeepsTheRecordOfAnIdleExtent() {
+        assertClean(220);
+        assertClean(300);
+    }
+
     @Test
     void runsASeedTheSameWayEveryTime() {
         Simulation.Outcome once = Simulation.run(7, BugInjector.NONE);
@@ -129,7 +136,11 @@ final class SimulationTest {
     }
 
     private static void assertClean(long seed) {
-        Simulation.Outcome outcome = Simulation.run(seed, BugInjector.NONE);
+        assertClean(seed, BugInjector.NONE);
+    }
+
+    private static void assertClean(long seed, BugInjector injector) {
+        Simulation.Outcome outcome = Simulation.run(seed, injector);
         assertTrue(outcome.clean(), outcome::report);
     }
 }

@@ -135,7 +135,7 @@ final class World {
      * for faults to hit, so not all runs have them.
      */
     boolean recordsIdleExtents() {
-        return seed % 5 < 2 && !downgraded;
+        return seed % 5 < 2 && !downgraded && !injector.equals(BugInjector.WITHOUT_IDLE_RECORDS);
     }
 
     /** Makes the processes that start from now on behave like an earlier version, or not. */

@@ -146,8 +146,8 @@ public final class MetadataControl implements ControlPlane, AutoCloseable {
      * Announces that this process reports idle extents. Otherwise the grant of a lease would erase
      * the volume's records of them.
      *
-     * @return the failure, if the group is unavailable. A refusal is none, because an earlier
-     *     version has no such records
+     * @return the failure, for example before this process has registered. A refusal during an
+     *     upgrade is none, because no records exist yet
      */
     private Optional<Answer> announce() {
         if (announced) {
@@ -155,7 +155,7 @@ public final class MetadataControl implements ControlPlane, AutoCloseable {
         }
         Answer answer = once(new Command.RecordIdleExtents(self, List.of()));
         if (answer instanceof Answer.Rejected rejected
-                && rejected.code() == ErrorCode.UNAVAILABLE) {
+                && rejected.code() != ErrorCode.WRONG_VERSION) {
             return Optional.of(answer);
         }
         announced = answer instanceof Answer.Done;

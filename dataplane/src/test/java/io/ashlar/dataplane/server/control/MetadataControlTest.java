@@ -23,6 +23,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 class MetadataControlTest {
@@ -143,6 +145,34 @@ class MetadataControlTest {
             assertEquals(List.of(), lines.list);
         } finally {
             logger.detachAppender(lines);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"WRONG_VERSION, true", "CONFLICT, false"})
+    void aLeaseIsRequestedWithoutTheAnnouncementOnlyDuringAnUpgrade(
+            ErrorCode refusal, boolean requested) {
+        MetadataClient group =
+                new MetadataClient() {
+                    @Override
+                    public Answer submit(Command command) {
+                        return command instanceof Command.RecordIdleExtents
+                                ? new Answer.Rejected(refusal, "refused")
+                                : new Answer.Done();
+                    }
+
+                    @Override
+                    public Answer ask(Query query) {
+                        throw new AssertionError(query);
+                    }
+
+                    @Override
+                    public void close() {}
+                };
+        try (MetadataControl control = new MetadataControl(group, SELF)) {
+            CompletableFuture<Answer> answer = new CompletableFuture<>();
+            control.acquire(new VolumeId(1), answer::complete);
+            assertEquals(requested, answer.join() instanceof Answer.Done);
         }
     }
 }
