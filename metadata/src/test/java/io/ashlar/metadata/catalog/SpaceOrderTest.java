@@ -249,6 +249,23 @@ class SpaceOrderTest {
     }
 
     @Test
+    void aDeletedParentGoesOnlyTogetherWithItsDeletedClone() {
+        cluster.snapshot(db);
+        cluster.accepted(ApiCluster.cloneOf("db", "vm"));
+        devices.store(db, span(0, 1, 200));
+        cluster.accepted(
+                new Command.ConfigureDeletion(
+                        new DeletionSettings(Optional.of(new Period(86_400)), true)));
+        cluster.accepted(new Command.DeleteSnapshot("db", "s"));
+        cluster.accepted(new Command.DeleteVolume("db", false));
+        assertNothingGoes();
+
+        cluster.accepted(new Command.DeleteVolume("vm", false));
+        devices.run(LONG_ENOUGH);
+        assertEquals(List.of(cluster.row(mail)), cluster.tables.volumes().rows());
+    }
+
+    @Test
     void anEarlierPointOfAReplicaGoesBeforeASnapshotAndTheNewestStays() {
         mailHasALargeSnapshot();
         replicate(true);

@@ -2,9 +2,12 @@ package io.ashlar.metadata.catalog.space;
 
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.DeletedVolume;
+import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.replication.ReplicationPoint;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Data that may be deleted for space. */
 sealed interface Expendable {
@@ -22,8 +25,24 @@ sealed interface Expendable {
         return snapshots().stream().map(SnapshotRow::volume).toList();
     }
 
+    /** Returns the references to parent snapshots that end with it. */
+    default List<Origin> parents() {
+        return List.of();
+    }
+
     /** A deleted volume that can still be undeleted. */
-    record Volume(DeletedVolume row, List<SnapshotRow> snapshots) implements Expendable {
+    record Volume(DeletedVolume row, Optional<Origin> origin, List<SnapshotRow> snapshots)
+            implements Expendable {
+        @Override
+        public List<Origin> parents() {
+            return Stream.concat(
+                            origin.stream(),
+                            snapshots.stream()
+                                    .filter(each -> each.heirs() == 0)
+                                    .flatMap(each -> each.origin().stream()))
+                    .toList();
+        }
+
         @Override
         public SpaceOrder.Rank rank() {
             return SpaceOrder.Rank.DELETED_VOLUME;
@@ -36,7 +55,8 @@ sealed interface Expendable {
 
         @Override
         public List<VolumeId> volumes() {
-            return List.of(row.volume());
+            return Stream.concat(Stream.of(row.volume()), parents().stream().map(Origin::volume))
+                    .toList();
         }
     }
 

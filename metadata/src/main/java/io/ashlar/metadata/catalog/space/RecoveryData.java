@@ -104,7 +104,9 @@ final class RecoveryData {
         if (deleted.isPresent()) {
             return Stream.of(
                     new Expendable.Volume(
-                            deleted.get(), deleted.get().keepSnapshots() ? List.of() : snapshots));
+                            deleted.get(),
+                            tables.volumes().get(volume).orElseThrow().origin(),
+                            deleted.get().keepSnapshots() ? List.of() : snapshots));
         }
         return Stream.concat(
                 ReplicationRule.groupOf(tables, volume).stream()

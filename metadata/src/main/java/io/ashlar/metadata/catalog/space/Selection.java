@@ -2,6 +2,7 @@ package io.ashlar.metadata.catalog.space;
 
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.rules.VolumeSpace;
+import io.ashlar.metadata.model.DeletedVolume;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ final class Selection {
     private final Set<SnapshotKey> snapshots = new HashSet<>();
     private final Set<VolumeId> purged = new HashSet<>();
     private final Map<VolumeId, Long> freed = new HashMap<>();
+    private final Map<SnapshotKey, Integer> released = new HashMap<>();
     private long freedBytes;
 
     private Selection(Map<VolumeId, VolumeSpace> volumes) {
@@ -75,18 +77,27 @@ final class Selection {
         candidate.snapshots().stream()
                 .map(SnapshotRow::key)
                 .forEach(deleted ? snapshots::add : snapshots::remove);
-        if (candidate instanceof Expendable.Volume) {
-            candidate.volumes().forEach(deleted ? purged::add : purged::remove);
+        candidate
+                .parents()
+                .forEach(parent -> released.merge(parent.key(), deleted ? 1 : -1, Integer::sum));
+        if (candidate instanceof Expendable.Volume(DeletedVolume row, _, _)) {
+            if (deleted) {
+                purged.add(row.volume());
+            } else {
+                purged.remove(row.volume());
+            }
         }
     }
 
     private long freedIn(VolumeSpace volume) {
         boolean stays = !volume.row().deleted() && !purged.contains(volume.row().id());
-        return stored(
-                volume,
-                volume.used()
-                        - volume.used(
-                                stays, row -> row.heirs() > 0 || !snapshots.contains(row.key())));
+        return stored(volume, volume.used() - volume.used(stays, this::stays));
+    }
+
+    /** A deleted snapshot keeps its data until its last clone is gone. */
+    private boolean stays(SnapshotRow row) {
+        return row.heirs() > released.getOrDefault(row.key(), 0)
+                || !(row.deleted() || snapshots.contains(row.key()));
     }
 
     /**

@@ -280,7 +280,7 @@ public final class SpaceOrder {
         Map<String, List<Long>> points = new TreeMap<>();
         for (Expendable data : going) {
             switch (data) {
-                case Expendable.Volume(DeletedVolume row, _) ->
+                case Expendable.Volume(DeletedVolume row, _, _) ->
                         commands.add(
                                 new Command.PurgeVolume(
                                         row.volume(),
