@@ -71,14 +71,21 @@ public final class ClusterCheck {
                             new Warning(
                                     "disk",
                                     name,
-                                    "device %s has only %s free of %s usable: add a device or server, or trim and delete volumes"
+                                    "device %s has only %s free of %s usable: %s"
                                             .formatted(
                                                     name,
                                                     new ByteSize(space.freeBytes()),
-                                                    new ByteSize(space.usableBytes()))));
+                                                    new ByteSize(space.usableBytes()),
+                                                    remedy(report, device))));
                 }
             }
         }
+    }
+
+    private static String remedy(ServerReport report, DeviceRow device) {
+        return report.load().demand().fileSystemFull().contains(device.id())
+                ? "remove other files from its file system, or enlarge that"
+                : "add a device or server, or trim and delete volumes";
     }
 
     private void ports(ServerRow server, Predicate<HostPort> listens) {
