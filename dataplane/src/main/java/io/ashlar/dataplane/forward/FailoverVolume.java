@@ -214,7 +214,8 @@ public final class FailoverVolume implements AttachedVolume {
         if (mustReportLoss || (claim != null && claim.isLossDue())) {
             reply.failed(ErrorCode.LOST_UNFLUSHED, "unflushed writes were lost");
         } else if (route.untold() && !unflushedWrites.outstanding()) {
-            reply.done(Done.DONE);
+            // The host may have written through another server, so this is no success.
+            reply.failed(ErrorCode.UNAVAILABLE, "other clients may be due a report of lost writes");
         } else {
             to.flush(reply);
         }

@@ -432,6 +432,9 @@ class ClaimsTest {
         Pair.Got<Done> clean = first.flush();
         settle();
         assertDone(clean);
+        Pair.Got<Done> skipped = new Pair.Got<>();
+        second.volume.finalFlush(skipped); // it would count as the report to other hosts
+        assertFailed(ErrorCode.UNAVAILABLE, skipped);
 
         loseUnflushedWrites();
         second.volume.declareNew(); // too late for this loss
