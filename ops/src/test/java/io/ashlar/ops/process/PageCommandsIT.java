@@ -120,6 +120,7 @@ class PageCommandsIT {
     }
 
     @Test
+    @Tag("full")
     void aDeletedVolumeComesBackAfterADrainAndAKeyRotation() throws IOException {
         String oldKey = "2026 " + "01".repeat(32) + "\n";
         String newKey = "2027 " + "23".repeat(32) + "\n";
