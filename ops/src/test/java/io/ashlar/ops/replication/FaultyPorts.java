@@ -25,6 +25,8 @@ final class FaultyPorts implements MetadataRequests, RemoteCluster, ReplicaVolum
     /** A defect that the simulation must find. */
     enum Bug {
         NONE,
+        /** The runner places no hold on the last point before a loss. */
+        NO_HOLD,
         /** The replica's own changes are not listed. */
         NO_UNION,
         /** A flush does not wait for the writes. */
@@ -73,6 +75,9 @@ final class FaultyPorts implements MetadataRequests, RemoteCluster, ReplicaVolum
     }
 
     private Command planted(Command command) {
+        if (bug == Bug.NO_HOLD && command instanceof Command.HoldSnapshot c) {
+            return new Command.ReleaseHold(c.row().id());
+        }
         if (bug == Bug.COMMIT_BY_VOLUME
                 && command instanceof Command.AdvanceReplication c
                 && c.state()

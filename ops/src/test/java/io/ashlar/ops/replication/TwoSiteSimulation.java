@@ -10,6 +10,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
+import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.replication.GroupRole;
 import io.ashlar.metadata.model.replication.MemberSettings;
@@ -38,6 +39,7 @@ final class TwoSiteSimulation {
     private final SplittableRandom random;
     private final FaultyPorts.Bug bug;
     private final boolean mayForce;
+    private final boolean losesData;
     private final int faultOneIn;
     private final List<Side> sides;
     private final List<Runnable> delayed = new ArrayList<>();
@@ -58,6 +60,7 @@ final class TwoSiteSimulation {
         this.random = new SplittableRandom(seed);
         this.bug = bug;
         mayForce = random.nextBoolean();
+        losesData = !mayForce && seed % 4 == 1;
         faultOneIn = 16 << random.nextInt(4);
         ModelSite first = new ModelSite(1, () -> millis);
         ModelSite second = new ModelSite(2, () -> millis + 3_600_000);
@@ -100,6 +103,9 @@ final class TwoSiteSimulation {
     private void act() {
         millis += random.nextInt(2000);
         mayFail(any(sides)::act);
+        if (losesData) {
+            sides.forEach(Side::loseData);
+        }
     }
 
     private void fault() {
@@ -122,6 +128,8 @@ final class TwoSiteSimulation {
         sides.forEach(side -> side.site.setFull(false));
         for (int i = 0; i < MAX_HEALING_STEPS; i++) {
             Side side = any(sides);
+            millis += 1000;
+            side.site.report();
             side.site.disks().forEach(disk -> disk.release(true));
             mayFail(() -> side.step(side.workers.getLast(), 12));
             ReplicationState state = side.site.state();
@@ -132,6 +140,7 @@ final class TwoSiteSimulation {
                 mayFail(() -> side.change(forced ? RoleChange.FORCE_PROMOTE : RoleChange.PROMOTE));
             } else if (other == GroupRole.PRIMARY
                     && state.isAtBase()
+                    && !side.isDamaged()
                     && side.site.content(state.points().getLast().id()).equals(side.other.content())
                     && side.hasSettingsOfOther()) {
                 delayed.forEach(TwoSiteSimulation::mayFail);
@@ -156,6 +165,10 @@ final class TwoSiteSimulation {
 
         private final Set<GroupWorker> running = new HashSet<>();
         private ReplicationRow checked;
+
+        /** The snapshots that may have data which the other side has lost. */
+        private final List<SnapshotRow> irreplaceable = new ArrayList<>();
+
         private final Set<String> pointsAtPromotion = new HashSet<>();
 
         Side(ModelSite site, ModelSite other) {
@@ -230,6 +243,36 @@ final class TwoSiteSimulation {
                                             .labels()
                                             .keySet()
                                             .containsAll(wanted.get(i).labels().keySet()));
+        }
+
+        /** Between two transfers, this replica may get a bad block, or its primary an override. */
+        void loseData() {
+            site.report();
+            ReplicationState state = site.state();
+            if (state.role() != GroupRole.REPLICA
+                    || !state.isAtBase()
+                    || state.transfer().isPresent()
+                    || other.state().role() != GroupRole.PRIMARY
+                    || depth > 0
+                    || random.nextInt(6) > 0) {
+                return;
+            }
+            int volume = random.nextInt(2);
+            if (random.nextBoolean()) {
+                site.disks().get(volume).corrupt(random.nextInt(6));
+                reached.add("bad block");
+            } else {
+                irreplaceable.addAll(
+                        ReplicationRule.snapshots(
+                                site.catalog.tables(), site.group(), state.points().getLast()));
+                other.disks().get(volume).overrideWithZeros();
+                expected.set(volume, other.disks().get(volume).live.content());
+                reached.add("override");
+            }
+        }
+
+        boolean isDamaged() {
+            return site.disks().stream().anyMatch(ModelSite.Disk::isDamaged);
         }
 
         private void followRunbook() {
@@ -321,6 +364,12 @@ final class TwoSiteSimulation {
             int volumesBefore = checked.volumes().size();
             checked = site.group();
             ReplicationState now = checked.state();
+            assertTrue(
+                    site.snapshots().containsAll(irreplaceable),
+                    "the last point before an override was lost");
+            assertFalse(
+                    now.role() == GroupRole.PRIMARY && isDamaged(),
+                    "a replica with lost blocks was promoted");
             if (checked.volumes().size() < volumesBefore) {
                 assertTrue(forced, "a volume has left without a split brain");
                 reached.add("a volume leaves");

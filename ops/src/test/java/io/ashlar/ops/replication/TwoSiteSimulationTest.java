@@ -22,6 +22,8 @@ class TwoSiteSimulationTest {
                 new HashSet<>(
                         Set.of(
                                 "first commit",
+                                "bad block",
+                                "override",
                                 "commit with an added volume",
                                 "a volume leaves",
                                 "commit after RECEIVED",
