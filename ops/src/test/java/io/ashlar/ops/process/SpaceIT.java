@@ -17,8 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs each {@link CopyOperation} on real devices that are 70 % full, beside a {@link Neighbour}.
- * The short form runs those that measure their data, on mixed data. {@code -Dashlar.space=REGEX}
- * selects cases by name, such as {@code PLAIN.IMPORT}.
+ * The short form restores and imports mixed data. {@code -Dashlar.space=REGEX} selects cases by
+ * name, such as {@code PLAIN.IMPORT}.
  */
 @Tag("long")
 class SpaceIT {
@@ -26,9 +26,7 @@ class SpaceIT {
             Pattern.compile(
                     System.getProperty(
                             "ashlar.space",
-                            TestForm.choose(
-                                    "MIXED.(RESTORE_DELETED|RESTORE_IN_PLACE|IMPORT|FLATTEN|DRILL)",
-                                    ".*")));
+                            TestForm.choose("MIXED.(RESTORE_DELETED|IMPORT)", ".*")));
 
     @TempDir Path directory;
 
