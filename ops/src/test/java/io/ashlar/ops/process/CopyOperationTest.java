@@ -32,7 +32,7 @@ class CopyOperationTest {
     /** The commands whose copies are those of a tested command: transfers, moves and restores. */
     private static final List<String> SAME_COPIES =
             List.of(
-                    "replication (promote|rejoin|set)",
+                    "replication (add|promote|rejoin|set)",
                     "device set-class|settings",
                     "api|csi|runner");
 
