@@ -1,17 +1,20 @@
 package io.ashlar.ops.csi;
 
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.replication.ReplicationPoint;
 import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.ClaimName;
 import io.ashlar.ops.action.RecoverableVolumes;
 import io.ashlar.ops.action.VolumeDeletion;
 import io.ashlar.ops.csi.message.ControllerCalls.CreateVolume;
 import io.ashlar.ops.csi.message.Volume.Range;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -169,7 +172,10 @@ final class Claims {
         restores.discard(volume);
     }
 
-    /** Deletes a volume and the scheduled snapshots of its class. Other snapshots stay in use. */
+    /**
+     * Deletes a volume, the scheduled snapshots of its class, and the points that its promotions
+     * have left, to which no Kubernetes object refers. Other snapshots stay in use.
+     */
     void delete(String volume) {
         ClusterRequests requests = new ClusterRequests(cluster);
         Optional<VolumeRow> found = requests.findVolume(volume);
@@ -187,8 +193,15 @@ final class Claims {
             cluster.access()
                     .withClient(metadata -> new VolumeDeletion(metadata).run(whole, LOG::warn));
         } else {
+            List<SnapshotName> points =
+                    NamedSnapshot.ofVolume(cluster, volume).stream()
+                            .map(NamedSnapshot::row)
+                            .filter(ReplicationPoint::isNamedAsPoint)
+                            .map(row -> new SnapshotName(volume, row.name()))
+                            .toList();
             found.ifPresent(schedules::removeSnapshots);
             cluster.delete(volume);
+            points.forEach(cluster::delete);
         }
     }
 }

@@ -14,7 +14,9 @@ import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ScheduleSettings;
+import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.replication.ReplicationPoint;
 import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.ClaimName;
 import java.nio.charset.StandardCharsets;
@@ -183,13 +185,21 @@ final class VolumeSchedules {
         }
     }
 
-    /** Whether a volume has a snapshot schedule from its class, and no other snapshots. */
+    /**
+     * Whether a volume has a snapshot schedule from its class or former replication points, and no
+     * other snapshots.
+     */
     boolean ownsAllSnapshots(VolumeRow volume) {
-        return snapshotSchedule(volume)
-                .filter(id ->
-                        NamedSnapshot.ofVolume(cluster, volume.name()).stream()
-                                .allMatch(each -> each.row().schedule() == id))
-                .isPresent();
+        Optional<Long> schedule = snapshotSchedule(volume);
+        List<SnapshotRow> snapshots =
+                NamedSnapshot.ofVolume(cluster, volume.name()).stream()
+                        .map(NamedSnapshot::row)
+                        .toList();
+        return (schedule.isPresent() || !snapshots.isEmpty())
+                && snapshots.stream()
+                        .allMatch(row ->
+                                schedule.equals(Optional.of(row.schedule()))
+                                        || ReplicationPoint.isNamedAsPoint(row));
     }
 
     private Optional<Long> snapshotSchedule(VolumeRow volume) {

@@ -20,10 +20,13 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.DeletionSettings;
+import io.ashlar.metadata.model.ExtentCut;
+import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.ClaimName;
@@ -45,6 +48,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -384,6 +388,51 @@ class ClaimsTest {
                 assertThrows(CallFailure.class, () -> call("DeleteVolume", new OneVolume("pvc-1")))
                         .status());
         assertEquals(List.of(), commands);
+    }
+
+    @Test
+    void thePointsOfAPromotionAreDeletedWithTheirVolume() {
+        create("1", claim("1", "", ""));
+        for (String name : List.of("point-" + (volume("pvc-1").id().value() + 1), "point-9999")) {
+            take("pvc-1", name);
+        }
+
+        call("DeleteVolume", new OneVolume("pvc-1"));
+
+        assertEquals(
+                List.of("point-9999"),
+                NamedSnapshot.ofVolume(cluster, "pvc-1").stream()
+                        .map(each -> each.row().name())
+                        .toList());
+    }
+
+    private void take(String name, String snapshot) {
+        VolumeRow volume = volume(name);
+        ServerRow server =
+                cluster.ask(new Query.ListServers(), Answer.Servers.class).servers().getFirst();
+        Holder holder = new Holder(server.id(), server.nonce());
+        long epoch =
+                cluster.submit(
+                                new Command.AcquireLease(volume.id(), holder, true),
+                                Answer.LeaseGranted.class)
+                        .epoch();
+        cluster.submit(
+                new Command.PlanSnapshots(
+                        UUID.randomUUID(),
+                        List.of(new Command.WantedSnapshot(name, snapshot)),
+                        1,
+                        false),
+                Answer.class);
+        cluster.submit(
+                new Command.SnapshotTaken(
+                        volume.id(),
+                        NamedSnapshot.ofVolume(cluster, name).getLast().row().id(),
+                        epoch,
+                        volume.extents().stream()
+                                .map(id -> new ExtentCut(id, epoch, epoch))
+                                .toList()),
+                Answer.Done.class);
+        catalog.submit(new Command.ReleaseLease(volume.id(), holder, epoch));
     }
 
     @Test

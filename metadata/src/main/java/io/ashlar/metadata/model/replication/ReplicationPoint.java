@@ -1,6 +1,8 @@
 package io.ashlar.metadata.model.replication;
 
 import io.ashlar.common.id.SnapshotId;
+import io.ashlar.metadata.model.SnapshotRow;
+import java.util.stream.IntStream;
 
 /**
  * One snapshot of each volume of a group.
@@ -38,5 +40,16 @@ public record ReplicationPoint(long id, Kind kind, long atMillis) {
     /** Returns the snapshot of the volume with this index in the group. */
     public SnapshotId snapshot(int volume) {
         return new SnapshotId(id + volume);
+    }
+
+    /**
+     * Whether a snapshot has the name of a point that its id can belong to. A promotion leaves such
+     * snapshots.
+     */
+    public static boolean isNamedAsPoint(SnapshotRow snapshot) {
+        return IntStream.range(0, ReplicationRow.MAX_VOLUMES)
+                .mapToObj(index ->
+                        new ReplicationPoint(snapshot.id().value() - index, Kind.RECEIVED, 0))
+                .anyMatch(point -> point.name().equals(snapshot.name()));
     }
 }
