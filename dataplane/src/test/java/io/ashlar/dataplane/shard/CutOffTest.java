@@ -198,6 +198,18 @@ final class CutOffTest implements ControlPlane {
         assertEquals(List.of(), outcome.failures);
     }
 
+    @Test
+    void aTakeoverEndsWhenItsVolumeIsDeleted() {
+        Outcome outcome = new Outcome();
+        VolumeView view = view(ServerState.EXPIRED);
+        onLoop(() -> shard.volume(view).attach(outcome));
+        onLoop(() -> shard.remove(view.volume().id()));
+
+        assertEquals(List.of(ErrorCode.NOT_FOUND), outcome.failures);
+        assertEquals(List.of(1L, 1L), List.of(epoch, released));
+        onLoop(() -> assertEquals(List.of(), shard.knownVolumes()));
+    }
+
     /** Records the messages sent to a server that runs the released version. */
     private record EarlierVersion(EventLoop loop, List<ToPeer> sent) implements PeerLink<ToPeer> {
 
