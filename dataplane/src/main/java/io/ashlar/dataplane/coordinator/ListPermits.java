@@ -45,7 +45,12 @@ public final class ListPermits {
     /** The limit for each use: six full extents of the default size. */
     private static final int MAX_PAGES = 6 << 14;
 
-    private static final long RECHECK_NANOS = Duration.ofMillis(100).toNanos();
+    private static final long RECHECK_NANOS = Duration.ofMillis(20).toNanos();
+
+    /** With more requests than this, all are compared only for a few grants in each check. */
+    private static final int LONG_QUEUE = 256;
+
+    private static final int MAX_FULL_SEARCHES = 8;
 
     private final Map<Use, Pool> pools = new EnumMap<>(Use.class);
 
@@ -122,15 +127,18 @@ public final class ListPermits {
         }
 
         void grant(long now) {
-            if (waiting.isEmpty() || (!changed && now - checkedAt < RECHECK_NANOS)) {
+            boolean atOnce = changed && waiting.size() <= LONG_QUEUE;
+            if (waiting.isEmpty() || (!atOnce && now - checkedAt < RECHECK_NANOS)) {
                 return;
             }
             changed = false;
             checkedAt = now;
             Usage usage = new Usage();
             holders.forEach(holder -> usage.add(holder, now));
-            while (usage.advancing < MAX_PAGES) {
-                Optional<Permit> next = usage.next(waiting);
+            for (int grants = 0; usage.advancing < MAX_PAGES; grants++) {
+                Optional<Permit> next =
+                        usage.next(
+                                waiting, grants < MAX_FULL_SEARCHES ? waiting.size() : LONG_QUEUE);
                 if (next.isEmpty() || !fits(usage.advancing, next.get())) {
                     return;
                 }
@@ -155,9 +163,10 @@ public final class ListPermits {
             advancing += now - holder.advancedAt < holder.pool.use.stallNanos ? holder.pages : 0;
         }
 
-        Optional<Permit> next(Set<Permit> waiting) {
+        Optional<Permit> next(Set<Permit> waiting, int candidates) {
             return waiting.stream()
                     .filter(permit -> fits(byDisks.getOrDefault(permit.disks, 0), permit))
+                    .limit(candidates)
                     .min(
                             Comparator.comparing((Permit permit) -> !permit.preferred)
                                     .thenComparingInt(

@@ -84,6 +84,14 @@ final class ResyncMemoryTest {
     }
 
     @Test
+    void aLongQueueIsServedToItsEnd() {
+        LargeVolume volume = volume(1, 300, blocks(1, 1));
+        pass(15);
+
+        assertTrue(volume.complete());
+    }
+
+    @Test
     void aShortResyncDoesNotWaitForLongOnes() {
         full(1, 12);
         pass(1);
