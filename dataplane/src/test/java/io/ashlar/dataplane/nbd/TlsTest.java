@@ -97,6 +97,42 @@ class TlsTest {
         }
     }
 
+    @Test
+    void theLibvirtHookUsesTlsWhenTheDiskOrLibvirtAsksForIt() throws Exception {
+        try (TestServer server = open(TlsMode.REQUIRED)) {
+            assertEquals("", hookWarnings(server, "name='alice1' tls='yes'", ""));
+            String denied = hookWarnings(server, "name='public' tls='yes'", "");
+            assertTrue(denied.contains("not allowed to write to 'public'"), denied);
+
+            assertEquals("", hookWarnings(server, "name='alice1'", "nbd_tls = 1"));
+            String plain = hookWarnings(server, "name='alice1' tls='no'", "nbd_tls = 1");
+            assertTrue(plain.contains("TLS"), plain);
+            assertEquals(plain, hookWarnings(server, "name='alice1'", "#nbd_tls = 1"));
+        }
+    }
+
+    private static String hookWarnings(TestServer server, String attributes, String setting)
+            throws Exception {
+        Files.writeString(
+                scratch.resolve("qemu.conf"),
+                "nbd_tls_x509_cert_dir = \"%s\"\n%s\n".formatted(alice, setting));
+        Files.writeString(
+                scratch.resolve("domain.xml"),
+                """
+                <domain><devices><disk><source protocol='nbd' %s>
+                  <host name='localhost' port='%s'/>
+                </source></disk></devices></domain>
+                """
+                        .formatted(attributes, server.address().getPort()));
+        return new Tool("sh", "dash")
+                .run(
+                        scratch,
+                        "-c",
+                        "ASHLAR_HOOK_STATE=state ASHLAR_HOOK_QEMU_CONF=qemu.conf"
+                                + " \"$0\" vm prepare begin - <domain.xml",
+                        Path.of("../ops/libvirt/ashlar-hook").toAbsolutePath());
+    }
+
     /** Sends more requests than the window allows, then DISC, then closes TLS and TCP. */
     @Test
     void answersAllThatAClientSentBeforeItLeft() throws Exception {
