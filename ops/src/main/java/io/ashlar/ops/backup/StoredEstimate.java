@@ -2,6 +2,8 @@ package io.ashlar.ops.backup;
 
 import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.Blocks;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.journal.CompressionSample;
 import io.ashlar.dataplane.store.log.StoredSize;
 import io.ashlar.metadata.model.VolumeRow;
@@ -51,13 +53,7 @@ public final class StoredEstimate {
         for (List<Long> blocks = sample.unmeasured(maxBlocks);
                 !blocks.isEmpty();
                 blocks = sample.unmeasured(maxBlocks)) {
-            byte[] data = read.apply(blocks.stream().map(block -> block << Blocks.SHIFT).toList());
-            for (int i = 0; i < blocks.size(); i++) {
-                sample.measured(
-                        blocks.get(i),
-                        StoredSize.of(
-                                Arrays.copyOfRange(data, i * Blocks.SIZE, (i + 1) * Blocks.SIZE)));
-            }
+            measure(blocks, read);
         }
         long extentBlocks = volume.extentBytes() >> Blocks.SHIFT;
         List<Long> sizes = plain.toList();
@@ -68,5 +64,23 @@ public final class StoredEstimate {
                                 sample.storedBytes(
                                         sizes.get(i), i * extentBlocks, (i + 1) * extentBlocks))
                         .toList());
+    }
+
+    /** Unreadable blocks count with their plain size, because the copy may be what repairs them. */
+    private void measure(List<Long> blocks, Function<List<Long>, byte[]> read) {
+        try {
+            byte[] data = read.apply(blocks.stream().map(block -> block << Blocks.SHIFT).toList());
+            for (int i = 0; i < blocks.size(); i++) {
+                sample.measured(
+                        blocks.get(i),
+                        StoredSize.of(
+                                Arrays.copyOfRange(data, i * Blocks.SIZE, (i + 1) * Blocks.SIZE)));
+            }
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.IO) {
+                throw e;
+            }
+            blocks.forEach(block -> sample.measured(block, Blocks.SIZE));
+        }
     }
 }

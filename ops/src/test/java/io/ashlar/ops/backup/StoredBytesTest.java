@@ -1,7 +1,10 @@
 package io.ashlar.ops.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.Lease;
@@ -74,5 +77,27 @@ class StoredBytesTest {
                         });
 
         assertEquals(List.of(EXTENT, EXTENT / 8), stored.toList());
+    }
+
+    private static List<Long> estimateWhileTheFirstExtentFails(ErrorCode code) {
+        StoredEstimate estimate = new StoredEstimate(COMPRESSED);
+        estimate.add(0, 2 * EXTENT);
+        return estimate.stored(
+                        1,
+                        offsets -> {
+                            if (offsets.getFirst() < EXTENT) {
+                                throw new StorageException(code, "the read failed");
+                            }
+                            return TEXT;
+                        })
+                .toList();
+    }
+
+    @Test
+    void unreadableSamplesCountAsUncompressed() {
+        assertEquals(List.of(EXTENT, EXTENT / 8), estimateWhileTheFirstExtentFails(ErrorCode.IO));
+        assertThrows(
+                StorageException.class,
+                () -> estimateWhileTheFirstExtentFails(ErrorCode.UNAVAILABLE));
     }
 }
