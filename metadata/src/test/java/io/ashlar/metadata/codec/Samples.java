@@ -137,6 +137,7 @@ import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.model.replication.GroupHealth;
 import io.ashlar.metadata.model.replication.GroupRole;
 import io.ashlar.metadata.model.replication.GroupSettings;
+import io.ashlar.metadata.model.replication.LostRange;
 import io.ashlar.metadata.model.replication.PeerCall;
 import io.ashlar.metadata.model.replication.ReplicatedVolume;
 import io.ashlar.metadata.model.replication.ReplicationSettings;
@@ -1508,7 +1509,24 @@ public final class Samples {
                                 List.of(new TableRow.Identity(ReplicationSamples.IDENTITY)), true)),
                 new Reply.Answered(
                         new Answer.ComparedSettings(
-                                ReplicationSamples.SETTINGS, List.of(4L), GroupSettings.UNKNOWN)));
+                                ReplicationSamples.SETTINGS, List.of(4L), GroupSettings.UNKNOWN)),
+                new Reply.Answered(
+                        new Answer.Replications(
+                                List.of(
+                                        new ReplicationView(
+                                                ReplicationSamples.GROUP,
+                                                List.of(
+                                                        new ReplicationView.Member(
+                                                                "db", 4096, 1, 2, 3)),
+                                                4,
+                                                ReplicationView.Stage.READY,
+                                                new GroupHealth(
+                                                        List.of(new LostRange(VOLUME, 8192, 4096)),
+                                                        "down",
+                                                        true))),
+                                "shop",
+                                new ClusterId(ReplicationSamples.ID),
+                                17)));
     }
 
     /** Puts one row into every table. */
