@@ -196,7 +196,7 @@ final class Claims {
             List<SnapshotName> points =
                     NamedSnapshot.ofVolume(cluster, volume).stream()
                             .map(NamedSnapshot::row)
-                            .filter(ReplicationPoint::isNamedAsPoint)
+                            .filter(row -> ReplicationPoint.isNamedAsPoint(row.id(), row.name()))
                             .map(row -> new SnapshotName(volume, row.name()))
                             .toList();
             found.ifPresent(schedules::removeSnapshots);

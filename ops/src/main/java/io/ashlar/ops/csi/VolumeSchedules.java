@@ -199,7 +199,7 @@ final class VolumeSchedules {
                 && snapshots.stream()
                         .allMatch(row ->
                                 schedule.equals(Optional.of(row.schedule()))
-                                        || ReplicationPoint.isNamedAsPoint(row));
+                                        || ReplicationPoint.isNamedAsPoint(row.id(), row.name()));
     }
 
     private Optional<Long> snapshotSchedule(VolumeRow volume) {

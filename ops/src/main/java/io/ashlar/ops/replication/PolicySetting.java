@@ -3,7 +3,7 @@ package io.ashlar.ops.replication;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
-import io.ashlar.metadata.model.replication.MemberSettings;
+import io.ashlar.metadata.model.replication.settings.MemberSettings;
 import java.time.Duration;
 
 /**

@@ -1,8 +1,8 @@
 package io.ashlar.ops.replication;
 
 import io.ashlar.common.config.Period;
-import io.ashlar.metadata.model.replication.GroupSettings;
 import io.ashlar.metadata.model.replication.PeerCall;
+import io.ashlar.metadata.model.replication.settings.GroupSettings;
 import java.util.Map;
 import java.util.UUID;
 

@@ -1,7 +1,6 @@
 package io.ashlar.metadata.model.replication;
 
 import io.ashlar.common.id.SnapshotId;
-import io.ashlar.metadata.model.SnapshotRow;
 import java.util.stream.IntStream;
 
 /**
@@ -46,10 +45,9 @@ public record ReplicationPoint(long id, Kind kind, long atMillis) {
      * Whether a snapshot has the name of a point that its id can belong to. A promotion leaves such
      * snapshots.
      */
-    public static boolean isNamedAsPoint(SnapshotRow snapshot) {
+    public static boolean isNamedAsPoint(SnapshotId snapshot, String name) {
         return IntStream.range(0, ReplicationRow.MAX_VOLUMES)
-                .mapToObj(index ->
-                        new ReplicationPoint(snapshot.id().value() - index, Kind.RECEIVED, 0))
-                .anyMatch(point -> point.name().equals(snapshot.name()));
+                .mapToObj(index -> new ReplicationPoint(snapshot.value() - index, Kind.RECEIVED, 0))
+                .anyMatch(point -> point.name().equals(name));
     }
 }

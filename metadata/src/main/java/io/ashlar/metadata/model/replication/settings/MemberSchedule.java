@@ -1,6 +1,7 @@
-package io.ashlar.metadata.model.replication;
+package io.ashlar.metadata.model.replication.settings;
 
 import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.replication.ReplicationRow;
 import java.util.Collections;
 import java.util.List;
 

@@ -1,5 +1,6 @@
-package io.ashlar.metadata.model.replication;
+package io.ashlar.metadata.model.replication.settings;
 
+import io.ashlar.metadata.model.replication.ReplicationRow;
 import java.util.List;
 
 /** The settings of a group's volumes at one cluster, and their snapshot schedules. */

@@ -1,4 +1,4 @@
-package io.ashlar.metadata.model.replication;
+package io.ashlar.metadata.model.replication.settings;
 
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DiskIdentity;
