@@ -163,8 +163,9 @@ final class Claims {
                 Sizes.of(
                         wanted.range().orElse(new Range(0, 0)), Sizes.least(wanted.capabilities()));
         boolean encrypted = StorageClass.encrypted(wanted.parameters());
+        Map<String, String> labels = StorageClass.labels(wanted.parameters(), wanted.mutable());
         restores.restore(
-                new Restores.Request(volume, claim, source, from, size, policy, encrypted));
+                new Restores.Request(volume, claim, source, from, size, policy, encrypted, labels));
     }
 
     /** Stops the restore of a volume that is to be deleted. */

@@ -62,6 +62,8 @@ final class Restores implements AutoCloseable {
      *
      * @param policy the volume's policy, without a key
      * @param encrypted whether to encrypt the volume even if the saved one was not
+     * @param labels the settings of the class that are labels. Compression decides whether the data
+     *     fits.
      */
     record Request(
             String volume,
@@ -70,7 +72,8 @@ final class Restores implements AutoCloseable {
             BackupStoreAccess store,
             long sizeBytes,
             VolumePolicy policy,
-            boolean encrypted) {}
+            boolean encrypted,
+            Map<String, String> labels) {}
 
     private record Failure(Request request, String message) {}
 
@@ -349,10 +352,9 @@ final class Restores implements AutoCloseable {
                     request.encrypted() || backup.encrypted()
                             ? request.policy().withKey(Optional.of(newKey.get()))
                             : request.policy();
-            Map<String, String> labels =
-                    Map.of(
-                            CLAIM_LABEL, request.claim().toString(),
-                            SOURCE_LABEL, request.source().toString());
+            Map<String, String> labels = new HashMap<>(request.labels());
+            labels.put(CLAIM_LABEL, request.claim().toString());
+            labels.put(SOURCE_LABEL, request.source().toString());
             request.store()
                     .use(
                             LOG::warn,

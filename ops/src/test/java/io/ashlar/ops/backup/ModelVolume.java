@@ -87,6 +87,7 @@ final class ModelVolume {
 
     static final class Snapshot implements BackupSource {
         BackupOwner owner = BackupOwner.OPERATOR;
+        Map<String, String> labels = Map.of();
 
         private final ClusterId cluster;
         private final SnapshotRow row;
@@ -117,6 +118,11 @@ final class ModelVolume {
         @Override
         public int blockBytes() {
             return blockBytes;
+        }
+
+        @Override
+        public Map<String, String> labels() {
+            return labels;
         }
 
         @Override

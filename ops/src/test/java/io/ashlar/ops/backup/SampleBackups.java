@@ -2,6 +2,7 @@ package io.ashlar.ops.backup;
 
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 
 /** Fills a directory store without a cluster, for the tests of other packages. */
@@ -50,5 +51,19 @@ public final class SampleBackups {
             backups.create(volume.write(0, 0, 1).snapshot(Instant.now()), name, false, _ -> {});
         }
         return backups;
+    }
+
+    /** Stores one backup of a volume with these labels, and returns the volume's size. */
+    public static long createLabelled(Path store, Map<String, String> labels) {
+        ModelVolume.Snapshot snapshot = new ModelVolume().write(0, 0, 1).snapshot(Instant.now());
+        snapshot.labels = labels;
+        return Backups.open(store.toString(), Optional.empty())
+                .create(snapshot, "monday", false, _ -> {})
+                .size();
+    }
+
+    /** Returns the owner that a backup of this source records. */
+    public static BackupOwner ownerOf(SnapshotSource source) {
+        return source.details().owner();
     }
 }

@@ -27,9 +27,11 @@ import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.ClaimName;
+import io.ashlar.ops.backup.SampleBackups;
 import io.ashlar.ops.csi.message.AccessMode;
 import io.ashlar.ops.csi.message.Capability;
 import io.ashlar.ops.csi.message.ControllerCalls.CreateVolume;
@@ -71,6 +73,7 @@ class ClaimsTest {
 
     private boolean onlyTheReplyIsLost;
     private ErrorCode refusal = ErrorCode.INVALID;
+    private long sizeBytes = 32 << 20;
     private Instant now = Instant.EPOCH;
 
     /** Another process's command, which takes effect just before CreateVolume reads its result. */
@@ -174,7 +177,7 @@ class ClaimsTest {
                 "CreateVolume",
                 new CreateVolume(
                         "pvc-" + uid,
-                        Optional.of(new Volume.Range(32 << 20, 0)),
+                        Optional.of(new Volume.Range(sizeBytes, 0)),
                         List.of(use),
                         parameters,
                         source,
@@ -719,5 +722,21 @@ class ClaimsTest {
         create("1", parameters);
 
         assertEquals(32 << 20, volume("pvc-1").sizeBytes());
+    }
+
+    @Test
+    void aRestoredVolumeIsCreatedWithTheCompressionOfItsClass(@TempDir Path directory) {
+        sizeBytes +=
+                SampleBackups.createLabelled(directory, new ClaimName("shop", "db").labels("gold"));
+        store = Optional.of(new BackupStoreAccess(directory.toString(), Optional.empty()));
+        Map<String, String> parameters =
+                claim("1", RestoreSource.ANNOTATION + "=db", "compression=zstd");
+        failing = 0; // there is no server to copy to
+
+        CallFailure failure = assertThrows(CallFailure.class, () -> create("1", parameters));
+
+        assertTrue(
+                commands.toString().contains(VolumeCompression.LABEL + "=zstd"),
+                () -> commands + ": " + failure);
     }
 }
