@@ -7,10 +7,12 @@ import java.util.regex.Pattern;
 /** Who has made a backup. Retention counts the backups of each owner separately. */
 @Internal
 public enum BackupOwner {
-    /** A schedule, the command line, or an {@code admin} token. */
+    /** An operator's schedule, the command line, or an {@code admin} token. */
     OPERATOR,
     /** Any other token. */
-    TENANT;
+    TENANT,
+    /** An unprotected schedule, which is a tenant's or was set before 0.2.0. */
+    UNKNOWN;
 
     private static final Pattern NAMED_BY_JOB = Pattern.compile("[\\d-]+T[\\d-]+Z-[0-9a-f]{8}");
 

@@ -478,7 +478,7 @@ public final class Backups implements AutoCloseable {
                 new Pruning(storeToChange(made.volume()))
                         .prune(
                                 retention,
-                                roots -> roots.of(Root.identity(made)),
+                                roots -> Expiry.scopeAfter(made, roots.of(Root.identity(made))),
                                 Set.of(made.name()),
                                 false));
     }

@@ -53,6 +53,17 @@ final class Expiry {
         return expired;
     }
 
+    /**
+     * Returns what the schedule that has stored {@code made} may prune. Only the operator's
+     * schedules prune the operator's backups.
+     */
+    static List<Root> scopeAfter(Backup made, List<Root> roots) {
+        Predicate<Root> operators = root -> root.records(BackupOwner.OPERATOR);
+        return roots.stream().filter(operators).anyMatch(root -> root.name().equals(made.name()))
+                ? roots
+                : roots.stream().filter(operators.negate()).toList();
+    }
+
     private Set<Backup> keptAfterChecks(List<Root> roots) {
         Set<Backup> kept = kept(roots);
         while (!canReplaceTheOthers(kept, backups(roots))) {

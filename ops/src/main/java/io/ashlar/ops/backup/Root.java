@@ -87,11 +87,17 @@ record Root(Backup backup, Extension extension) {
         return backup.name();
     }
 
-    /** Returns the owner. If none is recorded, any backup of the API may be a tenant's. */
+    /** Returns the owner. If it is not known, any backup of the API may be a tenant's. */
     String owner() {
         BackupOwner presumed =
                 BackupOwner.isNamedByJob(name()) ? BackupOwner.TENANT : BackupOwner.OPERATOR;
-        return Objects.requireNonNullElse(extension.owner, presumed.word());
+        return records(BackupOwner.UNKNOWN)
+                ? presumed.word()
+                : Objects.requireNonNullElse(extension.owner, presumed.word());
+    }
+
+    boolean records(BackupOwner owner) {
+        return owner.word().equals(extension.owner);
     }
 
     Backups.VolumeSettings settings() {

@@ -14,6 +14,7 @@ import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.action.BackupCreation;
+import io.ashlar.ops.action.ClaimName;
 import io.ashlar.ops.action.MetadataRequests;
 import io.ashlar.ops.backup.BackupDetails;
 import io.ashlar.ops.backup.BackupOwner;
@@ -158,10 +159,10 @@ final class BackupJob {
         progress = 0;
         SnapshotSource source = new JobSnapshots(job, calls, context.tls()).await(volume);
         String volumeName = source.volume().volume().name();
+        BackupOwner owner = owner(source.volume().volume());
         BackupDetails details =
                 calls.repeat(group ->
-                        BackupCreation.details(
-                                MetadataRequests.over(group), volume, BackupOwner.OPERATOR));
+                        BackupCreation.details(MetadataRequests.over(group), volume, owner));
         String name;
         try {
             name = store.save(source.with(details), this::advance);
@@ -177,6 +178,20 @@ final class BackupJob {
         calls.submit(new Command.RecordBackup(backup, job.id(), job.state().epoch()));
         saved++;
         LOG.info("stored backup {}@{} in {}", volumeName, name, job.task().store());
+    }
+
+    /** The schedule of a storage class is the operator's, although it is not protected. */
+    private BackupOwner owner(VolumeRow volume) {
+        boolean isProtected =
+                calls
+                        .repeat(group -> MetadataRequests.over(group).schedulesOf(volume.id()))
+                        .stream()
+                        .filter(schedule -> schedule.restricted() || schedule.derived())
+                        .flatMap(schedule -> schedule.settings().backup().stream())
+                        .anyMatch(task -> task.store().equals(job.task().store()));
+        return isProtected || ClaimName.of(volume.labels()).isPresent()
+                ? BackupOwner.OPERATOR
+                : BackupOwner.UNKNOWN;
     }
 
     private void advance(double done) {

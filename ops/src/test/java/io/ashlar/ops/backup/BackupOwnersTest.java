@@ -63,4 +63,18 @@ class BackupOwnersTest {
                 Objects.requireNonNull(read.volume()).schedules().getFirst();
         assertEquals(schedule, SavedVolume.Schedule.of(schedule.toModel()));
     }
+
+    @Test
+    void anUnprotectedSchedulePrunesItsEarlierBackupsButNotTheOperators() {
+        VolumeStore store = model.volumeStore();
+        new Root(create("earlier", BackupOwner.UNKNOWN), Root.Extension.NONE)
+                .write(store, store.root("earlier"));
+        Stream.of("o1", "o2").forEach(name -> create(name, BackupOwner.OPERATOR));
+        create("s1", BackupOwner.UNKNOWN);
+
+        model.backups().pruneAfter(create("s2", BackupOwner.UNKNOWN), new Retention(1, 0, 0, 0, 0));
+
+        assertEquals(List.of("o1", "o2", "s2"), model.names());
+        model.assertRestores("o1", "o2", "s2");
+    }
 }

@@ -20,6 +20,8 @@ import io.ashlar.metadata.model.JobState;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.backup.BackupOwner;
+import io.ashlar.ops.backup.SampleBackups;
 import io.ashlar.ops.backup.SnapshotSource;
 import io.ashlar.ops.backup.StoreActivity;
 import java.nio.charset.StandardCharsets;
@@ -50,6 +52,7 @@ class RunnerSessionTest {
 
     private final TestCatalog catalog = new TestCatalog();
     private final List<String> calls = new CopyOnWriteArrayList<>();
+    private final List<BackupOwner> owners = new CopyOnWriteArrayList<>();
     private final Map<String, Runnable> during = new ConcurrentHashMap<>();
     private final Map<String, Long> stored = new ConcurrentHashMap<>();
     private final Map<Long, Boolean> busy = new ConcurrentHashMap<>();
@@ -109,6 +112,7 @@ class RunnerSessionTest {
         public String save(SnapshotSource source, DoubleConsumer progress) {
             call("save " + source.volume().volume().name());
             stored.put(source.volume().volume().name(), source.snapshot().atMillis());
+            owners.add(SampleBackups.ownerOf(source));
             return "backup";
         }
 
@@ -519,5 +523,14 @@ class RunnerSessionTest {
         assertFalse(exports.due(second));
         clock.pause(Duration.ofMinutes(15));
         assertTrue(exports.due(second));
+    }
+
+    @Test
+    void backupsAreTheOperatorsOnceTheirScheduleIsProtected() throws Exception {
+        schedule(THREE, "data", "log");
+        during.put("save data", () -> catalog.submit(new Command.ProtectJob(catalog.job().id())));
+        startRun();
+        assertEquals("", finishRun().failure());
+        assertEquals(List.of(BackupOwner.UNKNOWN, BackupOwner.OPERATOR), owners);
     }
 }
