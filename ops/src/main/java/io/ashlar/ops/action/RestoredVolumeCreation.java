@@ -87,16 +87,28 @@ final class RestoredVolumeCreation {
         VolumePolicy anywhere = anyClass.withStrictZones(false);
         VolumePolicy fewer =
                 anywhere.withMirrors(Math.min(exact.mirrors(), PolicyChange.DEFAULT.mirrors()));
+        List<VolumePolicy> relaxed =
+                Stream.of(
+                                anyClass,
+                                exact.withStrictZones(false),
+                                anywhere,
+                                fewer,
+                                fewer.withMinCopies(1))
+                        .filter(policy -> !policy.equals(exact))
+                        .toList();
         return Stream.of(
-                        exact,
-                        anyClass,
-                        exact.withStrictZones(false),
-                        anywhere,
-                        fewer,
-                        fewer.withMinCopies(1))
+                        Stream.of(exact),
+                        relaxed.stream().map(RestoredVolumeCreation::withAtLeastDefaultMirrors),
+                        relaxed.stream())
+                .flatMap(policies -> policies)
                 .map(options.policy())
                 .distinct()
                 .toList();
+    }
+
+    /** Fewer mirrors may have been enough only with the saved device class or zones. */
+    private static VolumePolicy withAtLeastDefaultMirrors(VolumePolicy policy) {
+        return policy.withMirrors(Math.max(policy.mirrors(), PolicyChange.DEFAULT.mirrors()));
     }
 
     private static String arguments(VolumePolicy policy) {

@@ -262,4 +262,14 @@ class InheritanceTest implements ClusterAccess {
 
         assertWarnings("label clone tier=gold", "snapshot schedule clone", "backup schedule clone");
     }
+
+    @Test
+    void aVolumeThatLosesItsPlacementGetsTheDefaultNumberOfMirrors() {
+        catalog.addServer(2);
+        catalog.addServer(3);
+        policy = new VolumePolicy(2, 1).withStrictZones(true);
+
+        assertEquals(PolicyChange.DEFAULT, restore("db").policy());
+        assertWarnings("--mirrors 2");
+    }
 }

@@ -34,22 +34,27 @@ public final class TestCatalog implements MetadataClient {
             new Catalog(new ClusterId(new UUID(1, 2)), Duration.ofSeconds(2), now::get);
 
     public TestCatalog() {
+        addServer(1);
+        createVolume("data");
+        createVolume("log");
+    }
+
+    public void addServer(int number) {
+        ServerId server = new ServerId("server-" + number);
         Command.OfferedDevice device =
-                new Command.OfferedDevice(new DeviceId(new UUID(4, 1)), "/disk", 1L << 40);
+                new Command.OfferedDevice(new DeviceId(new UUID(4, number)), "/disk", 1L << 40);
         catalog.submit(
                 new Command.RegisterServer(
-                        SERVER,
-                        new UUID(3, 1),
+                        server,
+                        new UUID(3, number),
                         7,
                         "zone",
-                        new HostPort("127.0.0.1", 7001),
-                        new HostPort("127.0.0.1", 8001),
+                        new HostPort("127.0.0.1", 7000 + number),
+                        new HostPort("127.0.0.1", 8000 + number),
                         List.of(device)));
         catalog.ask(
                 new Query.Heartbeat(
-                        SERVER, 7, ServerReport.NONE.withAbilities(ServerReport.ABILITIES)));
-        createVolume("data");
-        createVolume("log");
+                        server, 7, ServerReport.NONE.withAbilities(ServerReport.ABILITIES)));
     }
 
     void createVolume(String name) {
