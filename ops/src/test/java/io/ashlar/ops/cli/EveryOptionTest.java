@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -58,6 +59,16 @@ class EveryOptionTest {
             Map.of("config init", "--to", "csi", "--endpoint", "backup prune", "--keep");
 
     private static final Set<String> REPLACE_PARAMETERS = Set.of("--label", "--all");
+
+    /** What these options need instead of their command's usual parameter. */
+    private static final Map<String, String> LAST_WORD =
+            Map.of(
+                    "backup delete --unfinished",
+                    "db",
+                    "replication demote --remote",
+                    "--all",
+                    "replication promote --remote",
+                    "--all");
 
     private static final String ADDRESS = "127.0.0.1:1";
 
@@ -140,9 +151,8 @@ class EveryOptionTest {
                 .filter(parameter ->
                         parameter.required() || !REPLACE_PARAMETERS.contains(name(argument)))
                 .forEach(parameter -> words.add(value(parameter, directory)));
-        if (words.contains("--unfinished")) {
-            words.set(words.size() - 1, "db");
-        }
+        Optional.ofNullable(LAST_WORD.get(command + " " + name(argument)))
+                .ifPresent(word -> words.set(words.size() - 1, word));
         return words.toArray(String[]::new);
     }
 
