@@ -34,6 +34,7 @@ final class ExtentState {
     final VolumePolicy policy;
     final FailureDetector detector;
     private final Liveness liveness;
+    private final RecentRepairs repairs = new RecentRepairs();
     final MinimumCopies minimumCopies;
 
     /** The sessions with all mirrors of the extent, in sync or not. */
@@ -275,6 +276,14 @@ final class ExtentState {
     /** Sends a request within the given session. */
     void send(MirrorSession session, MirrorRequest request) {
         port.send(session.server(), new ToMirror(session.mirror(), epoch, session.conn(), request));
+    }
+
+    /** Sends the good copy of a block whose current version is corrupt on this mirror. */
+    void repair(MirrorSession session, MirrorRequest.Repair repair) {
+        send(session, repair);
+        if (repairs.add(session.mirror(), repair.block(), repair.seq(), now())) {
+            port.noted(new Note.BlockRepaired(extent(), session.mirror(), repair.block()));
+        }
     }
 
     /** Requests a read lease. The reply also proves that the mirror is alive. */

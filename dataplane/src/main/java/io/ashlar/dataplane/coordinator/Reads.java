@@ -330,8 +330,7 @@ final class Reads {
             if (session != null
                     && session.ready()
                     && inheritance.filter(from -> from.inherited(block)).isEmpty()) {
-                state.send(session, new MirrorRequest.Repair(block, seq, payload));
-                state.port.noted(new Note.BlockRepaired(state.extent(), mirror, block));
+                state.repair(session, new MirrorRequest.Repair(block, seq, payload));
             }
         });
     }

@@ -221,8 +221,7 @@ final class VersionRepair {
         if (good.neverWritten()) {
             copy(member, good); // after a Repair, a clone would no longer inherit the block
         } else {
-            state.send(member, new MirrorRequest.Repair(good.block(), seq, good.current()));
-            noteRepaired(member, good.block());
+            state.repair(member, new MirrorRequest.Repair(good.block(), seq, good.current()));
         }
     }
 

@@ -58,6 +58,21 @@ final class OldVersionsTest {
     }
 
     @Test
+    void damageThatIsFoundTwiceCountsAsOneRepair() {
+        given("2 9!", "2 9");
+        scrub(A);
+        block.put(A, "2 9!");
+        scrub(A);
+        assertEquals("2 9", block.on(A));
+        assertEquals(1, fixture.notes(Note.BlockRepaired.class).size());
+
+        block.serve(6000);
+        block.put(A, "2 9!");
+        scrub(A);
+        assertEquals(2, fixture.notes(Note.BlockRepaired.class).size());
+    }
+
+    @Test
     void aCorruptCurrentVersionIsRepairedWithoutLosingTheOldOnes() {
         given("2 9!", "2! 9");
         scrub(A);
