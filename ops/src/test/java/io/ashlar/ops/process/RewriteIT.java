@@ -246,6 +246,7 @@ class RewriteIT {
             assertArrayEquals(monday, read("db"));
 
             ashlar("volume delete filler --force");
+            ashlar("snapshot unschedule db --snapshots --yes");
             Await.until(
                     "there is free space",
                     LIMIT,
