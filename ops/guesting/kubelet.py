@@ -17,7 +17,7 @@ from stage import Stage
 
 sys.path.insert(0, str(parts.OPS))
 
-from harness.protobuf import Message, Value, encode  # noqa: E402
+from testing.harness.protobuf import Message, Value, encode  # noqa: E402
 
 PLUGIN_PORT = 10000
 

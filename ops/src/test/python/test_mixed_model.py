@@ -10,13 +10,13 @@ import zlib
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3]))
 
-from mixed.capture import Capture  # noqa: E402
-from mixed.content import SECTOR, content  # noqa: E402
-from mixed.deck import Deck  # noqa: E402
-from mixed.device_log import BLOCK, CLASSES, damage  # noqa: E402
-from mixed.errors import Violation  # noqa: E402
-from mixed.image import Image, check_diff  # noqa: E402
-from mixed.volume import Volume  # noqa: E402
+from testing.mixed.capture import Capture  # noqa: E402
+from testing.mixed.content import SECTOR, content  # noqa: E402
+from testing.mixed.deck import Deck  # noqa: E402
+from testing.mixed.device_log import BLOCK, CLASSES, damage  # noqa: E402
+from testing.mixed.errors import Violation  # noqa: E402
+from testing.mixed.image import Image, check_diff  # noqa: E402
+from testing.mixed.volume import Volume  # noqa: E402
 
 SIZE = 8 * SECTOR
 

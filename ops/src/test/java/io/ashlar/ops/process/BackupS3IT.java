@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs {@code ops/s3-test}: the backup commands against MinIO and Garage, behind a proxy that
- * injects faults. Logs are kept in {@code target/s3-test}.
+ * Runs {@code ops/testing/run s3}: the backup commands against MinIO and Garage, behind a proxy
+ * that injects faults. Logs are kept in {@code target/s3-test}.
  */
 @Tag("long")
 class BackupS3IT {
@@ -44,9 +44,9 @@ class BackupS3IT {
                 "only root can create a network namespace");
         Program.requireFile(
                 Path.of("target", "s3-servers", "fetched"),
-                "MinIO and Garage: run ops/s3-test --fetch");
+                "MinIO and Garage: run ops/testing/run s3 --fetch");
         List<String> command =
-                new ArrayList<>(List.of(Path.of("s3-test").toAbsolutePath().toString()));
+                new ArrayList<>(List.of(Path.of("testing/run").toAbsolutePath().toString(), "s3"));
         command.addAll(SCENARIOS);
         String printed = Program.run(LIMIT, command.toArray(String[]::new));
         System.out.println(printed);

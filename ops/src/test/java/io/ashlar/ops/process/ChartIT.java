@@ -61,7 +61,7 @@ class ChartIT {
 
     @BeforeEach
     void requireHelm() {
-        Program.requireFile(HELM, "run ops/kubernetes-test --fetch");
+        Program.requireFile(HELM, "run ops/testing/run kubernetes --fetch");
     }
 
     private static String[] helm(String command, String... options) {

@@ -92,7 +92,7 @@ class ChartUpgradeIT {
 
     @BeforeEach
     void requireHelm() {
-        Program.requireFile(HELM, "run ops/kubernetes-test --fetch");
+        Program.requireFile(HELM, "run ops/testing/run kubernetes --fetch");
     }
 
     @AfterEach

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Builds the image, and runs {@code ops/kubernetes-test}: the Helm chart on a real Kubernetes with
- * three nodes. Logs are kept in {@code target/kubernetes-test}.
+ * Builds the image, and runs {@code ops/testing/run kubernetes}: the Helm chart on a real
+ * Kubernetes with three nodes. Logs are kept in {@code target/kubernetes-test}.
  */
 @Tag("long")
 @Tag("exclusive")
@@ -57,14 +57,15 @@ class KubernetesIT {
         Program.require("containerd", "containerd");
         Program.requireFile(
                 Path.of("target", "kubernetes-tools", "fetched"),
-                "Kubernetes: run ops/kubernetes-test --fetch");
+                "Kubernetes: run ops/testing/run kubernetes --fetch");
         Program.run(LIMIT, Path.of("image", "build").toAbsolutePath().toString());
 
         List<String> scenarios = new ArrayList<>(SHORT_FORM);
         scenarios.addAll(TestForm.choose(List.of(), FULL_FORM_ONLY));
         scenarios.addAll(LAST);
         List<String> command = new ArrayList<>(scenarios);
-        command.addFirst(Path.of("kubernetes-test").toAbsolutePath().toString());
+        command.addAll(
+                0, List.of(Path.of("testing/run").toAbsolutePath().toString(), "kubernetes"));
         String printed = Program.run(LIMIT, command.toArray(String[]::new));
         System.out.println(printed);
         assertEquals(

@@ -1,1 +1,0 @@
-"""The modules that several test scripts in ops share."""

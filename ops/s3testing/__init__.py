@@ -1,1 +1,0 @@
-"""The modules of ops/s3-test."""

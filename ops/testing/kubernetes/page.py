@@ -1,0 +1,19 @@
+"""Extracts the examples from the manual's page on Kubernetes."""
+
+import pathlib
+import re
+
+from ..harness import OPS
+
+PAGE = OPS / "docs" / "kubernetes.md"
+
+
+def manifests(page: pathlib.Path = PAGE) -> list[str]:
+    """Returns the YAML blocks that hold Kubernetes objects, in the page's order."""
+    blocks = re.findall(r"^```yaml\n(.*?)^```", page.read_text(), re.M | re.S)
+    return [block for block in blocks if re.search(r"^apiVersion:", block, re.M)]
+
+
+def images() -> set[str]:
+    names = re.findall(r"\bimage: (\S+)", "".join(manifests()))
+    return {name if "/" in name else f"docker.io/library/{name}" for name in names}

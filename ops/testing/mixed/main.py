@@ -1,0 +1,126 @@
+"""Uses every feature at once on real processes, injects faults, and compares with a model.
+
+The run lasts until --minutes have passed and every step and operation has run. A seed fixes
+the steps, operations and their arguments, but not how threads and daemons interleave. Needs root.
+
+Exit codes: 0 if all checks passed, 1 if Ashlar violated a guarantee, 2 if the run is incomplete.
+"""
+
+import argparse
+import contextlib
+import importlib.util
+import os
+import pathlib
+import random
+import shutil
+import signal
+import sys
+import tempfile
+import time
+import traceback
+from collections.abc import Callable, Sequence
+
+from ..harness import LAUNCHER
+from .cluster import MACHINES
+from .disk import TOOLS, run
+from .errors import SetupError, Unavailable, Violation
+
+_INSIDE = "ASHLAR_MIXED_NAMESPACES"
+
+
+def main(arguments: Sequence[str]) -> int:
+    os.environ["PATH"] += ":/usr/sbin:/sbin"
+    missing = {package for tool, package in TOOLS.items() if not shutil.which(tool)}
+    if not importlib.util.find_spec("nbd"):
+        missing.add("python3-libnbd")
+    if missing:
+        print(f"faults: install {' '.join(sorted(missing))}", file=sys.stderr)
+        return 2
+    options = _parse(arguments)
+    if os.getuid() != 0:
+        print("faults: the mixed scenario mounts file systems and needs root", file=sys.stderr)
+        return 2
+    if os.environ.get(_INSIDE) != str(os.getpid()):
+        # No other process may hold our mounts through a power cut, or share our network.
+        os.execvpe("unshare", ["unshare", "--mount", "--net", sys.executable, *sys.argv],
+                   os.environ | {_INSIDE: str(os.getpid())})
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    try:
+        run("ip", "link", "set", "lo", "up")
+        with tempfile.TemporaryDirectory(prefix="ashlar-mixed-") as scratch:
+            return _run(options, pathlib.Path(scratch))
+    except (SetupError, OSError) as failure:
+        print(f"faults: {failure}", file=sys.stderr)
+        return 2
+
+
+def _parse(arguments: Sequence[str]) -> argparse.Namespace:
+    from .scenario import OPERATION_NAMES, STEP_NAMES  # needs libnbd
+
+    def subset(known: list[str]) -> Callable[[str], list[str]]:
+        def names(text: str) -> list[str]:
+            for name in text.split(","):
+                if name not in known:
+                    raise argparse.ArgumentTypeError(f"'{name}' is none of {', '.join(known)}")
+            return sorted(set(text.split(",")))
+        return names
+
+    parser = argparse.ArgumentParser(
+        prog="ops/faults mixed", description=__doc__,
+        formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--seed", type=int, required=True)
+    parser.add_argument("--minutes", type=float, default=0, help="run at least this long")
+    parser.add_argument("--partial", action="store_true",
+                        help="stop after --minutes, even if some steps or operations have not run")
+    parser.add_argument("--steps", type=subset(STEP_NAMES), default=STEP_NAMES, metavar="A,B",
+                        help="only some of: " + ", ".join(STEP_NAMES))
+    parser.add_argument("--operations", type=subset(OPERATION_NAMES), default=OPERATION_NAMES,
+                        metavar="A,B", help="only some of: " + ", ".join(OPERATION_NAMES))
+    parser.add_argument("--launcher", type=pathlib.Path, metavar="FILE", default=LAUNCHER,
+                        help="the ops/bin/ashlar of another build")
+    parser.add_argument("--out", type=pathlib.Path, metavar="DIR",
+                        help="keep the history and the logs there; else only those of a failure "
+                             "are kept, in a temporary directory")
+    return parser.parse_args(arguments)
+
+
+def _run(options: argparse.Namespace, scratch: pathlib.Path) -> int:
+    from . import scenario  # needs libnbd
+    from .world import World
+
+    out = (options.out or pathlib.Path(tempfile.mkdtemp(prefix="ashlar-mixed-logs-"))).resolve()
+    out.mkdir(parents=True, exist_ok=True)
+    for name in [*MACHINES, "csi", "runner", "api", "site"]:
+        (out / f"{name}.log").unlink(missing_ok=True)
+    os.environ["TMPDIR"] = str(scratch)  # killed JVMs leave their native libraries there
+    world = World(options.launcher.resolve(), scratch, out, random.Random(options.seed))
+    started, code, verdict = time.monotonic(), 0, "all right"
+    try:
+        scenario.run(world, options.seed, options.minutes, options.steps, options.operations,
+                     options.partial)
+    except Violation as violation:
+        code, verdict = 1, f"WRONG: {violation}"
+        world.journal.note(verdict)
+        world.threads.abort(violation)
+        for words in (["explain"], ["events"], ["metadata", "export", f"--out={out}/tables"]):
+            with contextlib.suppress(Unavailable):
+                world.journal.note(f"{words[0]}: {world.commands.diagnose(*words)}")
+    except (Exception, KeyboardInterrupt) as failure:
+        code, verdict = 2, f"INCOMPLETE: {failure!r}"
+        world.journal.note(traceback.format_exc(), show=not isinstance(failure, SetupError))
+    finally:
+        signal.signal(signal.SIGTERM, signal.SIG_IGN)
+        world.threads.abort(SetupError("the run is over"))
+        world.commands.kill_all()
+        world.api.kill()
+        world.cluster.destroy()
+    if code or options.out:
+        verdict += f"; history and logs are in {out}"
+    else:
+        shutil.rmtree(out)
+    journal = world.journal
+    print(journal.table())
+    print(f"seed {options.seed}: {time.monotonic() - started:.0f} s, {journal.total('steps')} "
+          f"steps, {journal.total('operations')} operations, {journal.total('requests')} "
+          f"requests: {verdict}")
+    return code
