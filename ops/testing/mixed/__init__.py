@@ -1,4 +1,4 @@
-"""The mixed fault scenario: `ops/faults mixed`. ops/docs/internals/testing.md describes it.
+"""The mixed fault scenario: `ops/faults mixed`. ops/docs/internals/fault-tests.md describes it.
 
 The model, without I/O:   content, image, volume, capture, deck
 The system under test:    disk, device_log, network, cluster, commands, connection, csi, api
