@@ -65,10 +65,10 @@ def create(task: Task, encrypted: bool = False, on_one_server: bool = False,
 
 
 def create_with(task: Task, size: int, extent: int, mirrors: int, encrypted: bool = False,
-                name: str | None = None) -> Volume:
-    """Creates an empty volume."""
+                name: str | None = None, ballast: bool = False) -> Volume:
+    """Creates an empty volume. Ballast is never compressed, so that it keeps its space."""
     name = name or task.name("v")
-    compression = "off" if encrypted or zlib.crc32(name.encode()) % 3 == 0 else "zstd"
+    compression = "off" if encrypted or ballast or zlib.crc32(name.encode()) % 3 == 0 else "zstd"
     task.command("volume", "create", name, "--size", size, "--extent-size", extent,
                  "--compression", compression,
                  "--mirrors", mirrors, *key_options(task, encrypted), done_if="ALREADY_EXISTS",

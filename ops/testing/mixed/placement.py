@@ -176,7 +176,7 @@ def balance_through_kills(s: Step) -> None:
     task.command("settings", "--balancer", "off")
     for server in empty:
         task.command("server", "maintenance", "enter", server, "--force")
-    ballast = operations.create_with(task, BALLAST_BYTES, extent=4 * MIB, mirrors=2)
+    ballast = operations.create_with(task, BALLAST_BYTES, extent=4 * MIB, mirrors=2, ballast=True)
     world.reserved.add(ballast.name)
     task.fill(ballast)
     task.verify(ballast)

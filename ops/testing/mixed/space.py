@@ -68,7 +68,7 @@ def _create_ballast(task: Task) -> Volume:
     task.command("settings", "--balancer", "off")
     checks.await_redundancy(task.world)
     ballast = operations.create_with(task, BALLAST_BYTES, BALLAST_EXTENT_BYTES,
-                                     mirrors=task.rng.choice([2, 3]))
+                                     mirrors=task.rng.choice([2, 3]), ballast=True)
     view = task.query("volume", "show", ballast.name)
     room = {server: FILL * (used + free) - used for server, (used, free) in _space(task).items()}
     offsets = []
