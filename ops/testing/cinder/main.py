@@ -15,7 +15,7 @@ import tempfile
 import api_instances
 from cluster import Cluster, Failed, exit_at_sigterm, run
 
-from ..harness import OPS
+from ..harness import LAUNCHER, TARGET, program
 from . import openstack_root
 
 DEVICE_BYTES = 16 << 30
@@ -36,23 +36,21 @@ def test(scratch: pathlib.Path, out: pathlib.Path, only: str) -> None:
 
 
 def main(arguments: list[str]) -> None:
-    parser = argparse.ArgumentParser(prog="ops/testing/run cinder", description=__doc__,
-                                     formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = program.parser("cinder", __doc__)
     parser.add_argument("--only", default="")
-    parser.add_argument("--out", type=pathlib.Path, default=OPS / "target" / "cinder-test")
     parser.add_argument("--scratch", type=pathlib.Path, help=argparse.SUPPRESS)
     args = parser.parse_args(arguments)
     exit_at_sigterm("cinder-test")
     try:
         if args.scratch:
             args.out.mkdir(parents=True, exist_ok=True)
-            test(args.scratch, args.out.resolve(), args.only)
+            test(args.scratch, args.out, args.only)
         elif os.getuid() != 0:
             raise Failed("only root can create its namespaces")
         else:
-            run(OPS / "bin" / "ashlar", "--version", limit=900)  # a build needs the network
+            run(LAUNCHER, "--version", limit=900)  # a build needs the network
             openstack_root.install()
-            with tempfile.TemporaryDirectory(dir=OPS / "target") as scratch:
+            with tempfile.TemporaryDirectory(dir=TARGET) as scratch:
                 sys.exit(openstack_root.isolated(*sys.argv, "--scratch", scratch))
     except Failed as error:
         sys.exit(f"cinder-test: {error}; logs are in {args.out}")

@@ -9,6 +9,8 @@ import parts
 from api_instances import Instances
 from cluster import OPS, Failed, run
 
+from ..harness.namespaces import ISOLATED
+
 INSTALLED = OPS / "target" / "cinder" / "root"
 PACKAGES = ("python3-cinder", "python3-keystone", "cinder-common", "keystone", "tempest",
             "cinder-tempest-plugin", "rabbitmq-server", "qemu-utils",
@@ -30,7 +32,7 @@ def install() -> None:
 
 def isolated(*command: str) -> int:
     """Runs a command whose processes, mounts and network end with it. The shell reaps orphans."""
-    return subprocess.call(["unshare", "--net", "--uts", "--pid", "--mount-proc", "--kill-child",
+    return subprocess.call([*ISOLATED, "--uts",
                             "sh", "-c", 'hostname localhost && "$@"; exit', "sh", *command])
 
 

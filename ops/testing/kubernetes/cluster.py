@@ -5,15 +5,16 @@ kube-proxy: the API server and CoreDNS listen on their service addresses, and on
 services work.
 """
 
+import functools
 import json
 import os
 import pathlib
 import secrets
 import shlex
-import subprocess
 
+from ..harness import processes
 from ..harness.conda import Environment
-from ..harness.processes import LIMIT, Failed, Process, await_true, check
+from ..harness.processes import Process, await_true, check
 from . import sandbox
 from .api import ADDRESS, Api, Object, is_ready
 
@@ -26,21 +27,8 @@ DNS, ROUTER = "10.96.0.10", "10.0.0.1"
 ENV = {"PATH": f"{HOME}/bin:/usr/sbin:/usr/bin:/sbin:/bin", "HOME": str(HOME), "LANG": "C.UTF-8",
        "KUBECONFIG": f"{HOME}/admin.kubeconfig"}
 
-
-def attempt(*words: object, stdin: str = "") -> subprocess.CompletedProcess[str]:
-    try:
-        return subprocess.run([str(word) for word in words], env=ENV, input=stdin, text=True,
-                              capture_output=True, timeout=2 * LIMIT)
-    except subprocess.TimeoutExpired as timeout:
-        raise Failed(str(timeout)) from None
-
-
-def run(*words: object, stdin: str = "") -> str:
-    """Returns the standard output of a command that must succeed."""
-    result = attempt(*words, stdin=stdin)
-    check(result.returncode == 0,
-          f"{shlex.join(result.args)} failed: {result.stdout}{result.stderr}")
-    return result.stdout
+attempt = functools.partial(processes.attempt, env=ENV)
+run = functools.partial(processes.run, env=ENV)
 
 
 def define_resource(api_version: str, kind: str, plural: str, scope: str = "Namespaced") -> None:

@@ -21,7 +21,7 @@ import signal
 import sys
 import time
 
-from ..harness import TARGET
+from ..harness import program
 from ..harness.processes import Failed, check
 from . import cluster, report, sandbox, sidecars
 from .api import Api
@@ -65,11 +65,8 @@ def run_scenarios(args: argparse.Namespace) -> bool:
     api = Api(cluster.HOME)
     release = Release(api, args.values)
     try:
-        for name in args.scenarios or ([] if args.keep else SCENARIOS):
-            started = time.monotonic()
-            print(f"{name} ...", flush=True)
-            SCENARIOS[name](release)
-            print(f"{name} passed in {time.monotonic() - started:.0f} s", flush=True)
+        program.run_scenarios(args.scenarios or ([] if args.keep else SCENARIOS),
+                              lambda name: SCENARIOS[name](release))
         return True
     except (Failed, OSError) as failure:
         report.print_state(api)
@@ -80,27 +77,17 @@ def run_scenarios(args: argparse.Namespace) -> bool:
 
 
 def parse(arguments: list[str]) -> argparse.Namespace:
-    def path(text: str) -> pathlib.Path:
-        return pathlib.Path(text).resolve()
-
-    parser = argparse.ArgumentParser(prog="ops/testing/run kubernetes", description=__doc__,
-                                     formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = program.parser("kubernetes", __doc__, SCENARIOS)
     mode = parser.add_mutually_exclusive_group()
     for flag in ("--fetch", "--keep", "--reuse"):
         mode.add_argument(flag, action="store_true")
     mode.add_argument("--exec", nargs=argparse.REMAINDER, metavar="COMMAND")
-    parser.add_argument("--sidecars", type=path, metavar="DIR", help=(
+    parser.add_argument("--sidecars", type=program.path, metavar="DIR", help=(
         "use real sidecars instead of stand-ins. DIR has static programs that are named like their"
         " images, the program snapshot-controller, and its resource definitions in DIR/crds"))
-    parser.add_argument("--values", type=path, metavar="FILE", action="append", default=[],
+    parser.add_argument("--values", type=program.path, metavar="FILE", action="append", default=[],
                         help="further values for the chart")
-    parser.add_argument("--out", type=path, default=TARGET / "kubernetes-test", metavar="DIR",
-                        help="the directory for the logs")
-    parser.add_argument("scenarios", nargs="*", metavar="SCENARIO", help=", ".join(SCENARIOS))
-    args = parser.parse_args(arguments)
-    for name in set(args.scenarios) - set(SCENARIOS):
-        parser.error(f"there is no scenario '{name}'")
-    return args
+    return parser.parse_args(arguments)
 
 
 def main(arguments: list[str]) -> None:

@@ -18,7 +18,8 @@ import sys
 import tempfile
 from collections.abc import Iterator, Sequence
 
-from ..harness.processes import await_true, check
+from ..harness.namespaces import ISOLATED
+from ..harness.processes import DIES_WITH_PARENT, await_true, check
 
 SCRATCH_VARIABLE = "ASHLAR_KUBERNETES_SCRATCH"  # set only inside the sandbox
 PARENT, PREFIX = pathlib.Path("/var/tmp"), "ashlar-kubernetes-"
@@ -79,8 +80,7 @@ def _supervise(command: Sequence[str], stop: int) -> int:
         for group in groups:
             create_cgroup(group)
         sandbox = subprocess.Popen(
-            ["setpriv", "--pdeathsig", "KILL", "unshare", "--mount", "--net", "--pid",
-             "--kill-child", "--mount-proc", *command],
+            [*DIES_WITH_PARENT, *ISOLATED, *command],
             env=os.environ | {SCRATCH_VARIABLE: str(directory)}, stdin=subprocess.DEVNULL)
         cleanup.callback(sandbox.kill)
         (directory / "pid").write_text(str(sandbox.pid))

@@ -4,16 +4,15 @@ import concurrent.futures
 import dataclasses
 import http.client
 import json
-import subprocess
 import threading
 
-from .cluster import METADATA, Cluster
+from ..harness.daemons import API_PORT, LOOPBACK, Daemon
+from .cluster import Cluster
 from .commands import Commands, Json
 from .errors import Unavailable, Violation
 from .journal import Journal
 from .threads import LIMIT, Threads
 
-PORT = 19990
 STORE = "api-store"
 
 
@@ -28,7 +27,7 @@ class Api:
     def __init__(self, cluster: Cluster, journal: Journal, threads: Threads) -> None:
         self._cluster, self._journal, self._threads = cluster, journal, threads
         self._token = ""
-        self._process: subprocess.Popen[bytes] | None = None
+        self._process: Daemon | None = None
         self._lock = threading.Lock()
         # A daemon dies with the thread that started it, so a lasting thread starts it.
         self._starter = concurrent.futures.ThreadPoolExecutor(1)
@@ -65,7 +64,7 @@ class Api:
         if key:
             headers["Idempotency-Key"] = key
             self._journal.note(f"API: {request} with key {key} ...")
-        connection = http.client.HTTPConnection("127.0.0.1", PORT, timeout=LIMIT)
+        connection = http.client.HTTPConnection(LOOPBACK, API_PORT, timeout=LIMIT)
         try:
             connection.request(request.method, request.path,
                                None if request.body is None else json.dumps(request.body), headers)
@@ -87,22 +86,17 @@ class Api:
     def _start(self) -> None:
         with self._lock:
             if self._process is None:
-                ready, store = (self._cluster.scratch / name for name in ("api.ready", STORE))
-                ready.unlink(missing_ok=True)
+                store = self._cluster.scratch / STORE
                 store.mkdir(exist_ok=True)
-                process = self._process = self._starter.submit(
-                    self._cluster.spawn, "api", "--metadata", METADATA, "api",
-                    "--listen", f"127.0.0.1:{PORT}", "--master-key", self._cluster.key_files[0],
-                    "--backup-store", f"main={store}", "--ready-file", ready).result()
-                self._threads.require(lambda: ready.exists() or process.poll() is not None,
-                                      "the API did not start")
-            if self._process.poll() is not None:
-                raise Violation(f"the API exited by itself with code {self._process.returncode}")
+                self._process = self._starter.submit(
+                    self._cluster.spawn, "api", "api", "--listen", f"{LOOPBACK}:{API_PORT}",
+                    "--master-key", self._cluster.key_files[0], "--backup-store", f"main={store}"
+                ).result()
+            self._cluster.await_ready({"the API": self._process})
 
     def kill(self) -> None:
         with self._lock:
             if self._process:
                 self._process.kill()
-                self._process.wait()
                 self._process = None
                 self._journal.count("outcomes", "API instances killed")

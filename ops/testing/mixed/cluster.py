@@ -4,11 +4,12 @@ import os
 import pathlib
 import random
 import signal
-import subprocess
 from collections.abc import Iterable, Sequence
 
+from ..harness.daemons import METADATA_PORT, NVME_PORT, Daemon, peer_arguments, server_arguments
+from ..harness.processes import run
 from .content import MIB
-from .disk import Disk, run
+from .disk import Disk
 from .errors import Violation
 from .network import Network, address
 from .threads import Threads
@@ -20,14 +21,13 @@ DUPLICATE = "duplicate"  # the machine for a second process with a server's iden
 MACHINES = [*DAEMONS, DUPLICATE]
 DEVICE_BYTES = 192 * MIB
 DEVICE_CLASS = "ssd"
-PEER_PORT, NBD_PORT, NVME_PORT = 20000, 20001, 20002
 
 
 def host(machine: str) -> str:
     return address(MACHINES.index(machine))
 
 
-METADATA = ",".join(f"{host(peer)}:{PEER_PORT}" for peer in PEERS)
+METADATA = ",".join(f"{host(peer)}:{METADATA_PORT}" for peer in PEERS)
 
 
 class Cluster:
@@ -38,7 +38,7 @@ class Cluster:
                                  DEVICE_BYTES + 256 * MIB) for name in MACHINES}
         self.network = Network(scratch / "network", MACHINES)
         self.key_files = [scratch / "keys-1", scratch / "keys-2"]  # two keys, in both orders
-        self._processes: dict[str, subprocess.Popen[bytes]] = {}
+        self._processes: dict[str, Daemon] = {}
 
     def create(self) -> None:
         keys = [f"key{i} {os.urandom(32).hex()}\n" for i in (1, 2)]
@@ -56,40 +56,30 @@ class Cluster:
     def device(self, machine: str) -> pathlib.Path:
         return self.disks[machine].path / "device"
 
-    def start(self, machine: str, identity: str | None = None, with_keys: bool = True) -> None:
+    def start(self, machine: str, identity: str | None = None, with_keys: bool = True) -> Daemon:
         """Call from the main thread only: a daemon dies with the thread that started it."""
         name = identity or machine
         if name in PEERS:
-            words = ["metadata", "--id", name,
-                     "--peers", ",".join(f"{peer}@{host(peer)}:{PEER_PORT}" for peer in PEERS)]
+            words = peer_arguments(name, {peer: host(peer) for peer in PEERS}, self.data(machine))
         else:
-            words = ["--metadata", METADATA, "server", "--name", name, "--zone", name,
-                     "--device", f"{self.device(machine)}={DEVICE_BYTES}",
-                     "--device-class", DEVICE_CLASS,
-                     "--peer", f"{host(machine)}:{PEER_PORT}",
-                     "--nbd", f"{host(machine)}:{NBD_PORT}",
+            words = [*server_arguments(name, host(machine), self.disks[machine].path, DEVICE_BYTES),
+                     "--zone", name, "--device-class", DEVICE_CLASS,
                      "--nvme", f"{host(machine)}:{NVME_PORT}",
-                     *(["--master-key", str(self.key_files[0])] if with_keys else [])]
-        self._ready_file(machine).unlink(missing_ok=True)
-        self._processes[machine] = self.spawn(
-            machine, *words, "--dir", self.data(machine), "--ready-file", self._ready_file(machine))
+                     *(["--master-key", self.key_files[0]] if with_keys else [])]
+        self._processes[machine] = self.spawn(machine, *words)
+        return self._processes[machine]
 
-    def spawn(self, name: str, *words: object) -> "subprocess.Popen[bytes]":
+    def spawn(self, name: str, *words: object, metadata: str = METADATA) -> Daemon:
         """A process that is not named after a machine runs next to the clients."""
         enter = self.network.enter(name) if name in MACHINES else []
-        with (self._logs / f"{name}.log").open("ab") as log:
-            return subprocess.Popen(
-                [*enter, "setpriv", "--pdeathsig", "KILL", str(self.launcher), *map(str, words)],
-                stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
+        return Daemon([*enter, self.launcher, "--metadata", metadata, *words],
+                      self._logs / f"{name}.log", self.scratch)
 
-    def log(self, machine: str) -> str:
-        return (self._logs / f"{machine}.log").read_text(errors="replace")
-
-    def ready(self, machine: str) -> bool:
-        return self._ready_file(machine).exists()
-
-    def exited(self, machine: str) -> bool:
-        return self._processes[machine].poll() is not None
+    def await_ready(self, daemons: dict[str, Daemon]) -> None:
+        def all_ready() -> bool:
+            _check_alive(daemons)
+            return all(daemon.ready() for daemon in daemons.values())
+        self._threads.require(all_ready, f"not all of {list(daemons)} became ready")
 
     def pause(self, machines: Sequence[str]) -> None:
         self._signal(machines, signal.SIGSTOP)
@@ -111,7 +101,7 @@ class Cluster:
     def stop(self, machines: Sequence[str], number: int = signal.SIGTERM) -> None:
         self._signal(machines, number)
         self.resume(machines)
-        self._threads.require(lambda: all(map(self.exited, machines)),
+        self._threads.require(lambda: all(self._processes[name].exited() for name in machines),
                               f"not all of {machines} ended at signal {number}")
         for machine in machines:
             del self._processes[machine]
@@ -154,17 +144,10 @@ class Cluster:
         for name in DAEMONS:
             if name not in self._processes:
                 self.start(name)
-
-        def all_ready() -> bool:
-            self.check_alive()
-            return all(map(self.ready, DAEMONS))
-        self._threads.require(all_ready, "not all daemons became ready")
+        self.await_ready(self._processes)
 
     def check_alive(self) -> None:
-        for name, process in self._processes.items():
-            if process.poll() is not None:
-                raise Violation(f"{name} exited by itself with code {process.returncode}: "
-                                f"{self.log(name).splitlines()[-1:]}")
+        _check_alive(self._processes)
 
     def destroy(self) -> None:
         self._signal(list(self._processes), signal.SIGKILL)
@@ -180,5 +163,9 @@ class Cluster:
         for machine in machines:
             self._processes[machine].send_signal(number)
 
-    def _ready_file(self, machine: str) -> pathlib.Path:
-        return self.scratch / f"{machine}.ready"
+
+def _check_alive(daemons: dict[str, Daemon]) -> None:
+    for name, daemon in daemons.items():
+        if daemon.exited():
+            raise Violation(f"{name} exited by itself with code {daemon.returncode}: "
+                            f"{daemon.output().splitlines()[-1:]}")

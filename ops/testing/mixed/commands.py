@@ -11,6 +11,7 @@ import time
 from collections.abc import Callable
 from typing import Any
 
+from ..harness.processes import DIES_WITH_PARENT
 from .cluster import METADATA
 from .errors import Unavailable, Violation
 from .journal import Journal
@@ -61,7 +62,7 @@ class Commands:
         line, started = " ".join(map(str, words)), time.monotonic()
         self._journal.note(f"command: {line} ...")
         with subprocess.Popen(
-                ["setpriv", "--pdeathsig", "KILL", str(self._launcher), "--metadata",
+                [*DIES_WITH_PARENT, str(self._launcher), "--metadata",
                  self._metadata, "-o", "json", *map(str, words)],
                 stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                 stderr=subprocess.PIPE, text=True, start_new_session=True) as process:

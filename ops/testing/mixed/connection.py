@@ -10,7 +10,8 @@ from typing import Any
 
 import nbd
 
-from .cluster import NBD_PORT, SERVERS, host
+from ..harness.daemons import NBD_PORT
+from .cluster import SERVERS, host
 from .content import SECTOR, content
 from .errors import Unavailable
 from .volume import Change

@@ -6,7 +6,7 @@ import socket
 import struct
 
 from ..harness.protobuf import Message, encode
-from .cluster import METADATA, Cluster
+from .cluster import Cluster
 from .errors import Unavailable
 from .threads import LIMIT, Threads
 
@@ -28,17 +28,14 @@ def publish(cluster: Cluster, threads: Threads, volume: str, node: str) -> str:
 
 def call(cluster: Cluster, threads: Threads, method: str, request: bytes) -> list[Message]:
     """Returns all responses. Raises Unavailable unless the call ends with the status OK."""
-    number = next(_CALLS)
-    endpoint, ready = (cluster.scratch / f"csi{number}.{suffix}" for suffix in ("sock", "ready"))
-    with cluster.spawn("csi", "--metadata", METADATA, "csi", "--mode", "controller",
-                       "--endpoint", f"unix://{endpoint}", "--ready-file", ready) as driver:
+    endpoint = cluster.scratch / f"csi{next(_CALLS)}.sock"
+    with cluster.spawn("csi", "csi", "--mode", "controller",
+                       "--endpoint", f"unix://{endpoint}") as driver:
         try:
-            threads.wait(lambda: ready.exists() or driver.poll() is not None, LIMIT)
+            threads.wait(driver.ready_or_exited, LIMIT)
             body = _exchange(endpoint, f"/csi.v1.{method}", request)
         except (OSError, struct.error) as failure:
             raise Unavailable(f"{method}: {failure}") from None
-        finally:
-            driver.kill()
     responses = []
     while body:
         end = 5 + int.from_bytes(body[1:5], "big")

@@ -10,11 +10,12 @@ import os
 import shutil
 from collections.abc import Sequence
 
+from ..harness.processes import Failed
 from . import checks, device_log, operations
 from .cluster import SERVERS
 from .commands import Json
 from .content import MIB
-from .errors import SetupError, Unavailable, Violation
+from .errors import Unavailable, Violation
 from .load import Step, step
 from .task import Task
 from .threads import LIMIT
@@ -111,7 +112,7 @@ def _damage(s: Step, servers: Sequence[str]) -> None:
             os.fsync(file)
         bad = world.commands.report("device", "verify", world.cluster.device(server))["badBlocks"]
         if not bad:
-            raise SetupError(f"'device verify' finds none of the damage on {server}")
+            raise Failed(f"'device verify' finds none of the damage on {server}")
         world.journal.count("outcomes", "stored blocks damaged", len(bad))
 
 

@@ -3,22 +3,13 @@
 import os
 import pathlib
 import shutil
-import subprocess
-import time
 
-from .errors import SetupError
+from ..harness.processes import Failed, attempt, await_true, run
 
 TOOLS = {"unshare": "util-linux", "setpriv": "util-linux", "fsfreeze": "util-linux",
          "nsenter": "util-linux", "mount": "mount", "ip": "iproute2", "mkfs.ext4": "e2fsprogs",
          "mkfs.xfs": "xfsprogs", "xfs_io": "xfsprogs", "qemu-io": "qemu-utils",
          "nbdcopy": "libnbd-bin"}
-
-
-def run(*words: object) -> None:
-    done = subprocess.run([str(word) for word in words], capture_output=True, text=True,
-                          stdin=subprocess.DEVNULL, check=False)
-    if done.returncode:
-        raise SetupError(f"{' '.join(map(str, words))}: {done.stderr.strip()}")
 
 
 class Disk:
@@ -42,16 +33,10 @@ class Disk:
 
     def unmount(self) -> None:
         self.repair()
-        for attempts_left in reversed(range(300)):
-            try:
-                if self._mounted:
-                    run("umount", self.path)
-                self._mounted = False
-                return
-            except SetupError:
-                if not attempts_left:
-                    raise
-                time.sleep(0.2)
+        if self._mounted:
+            await_true(f"the unmounting of {self.path}",
+                       lambda: attempt("umount", self.path).returncode == 0, 0.2)
+            self._mounted = False
 
     def shut_down(self) -> None:
         """Fails all further I/O, and discards what is not yet on the loop device."""
@@ -87,5 +72,5 @@ class Disk:
     def _mount_point(self) -> pathlib.Path:
         """Guards the host's file system, on which the path lies while nothing is mounted."""
         if not self._mounted or not os.path.ismount(self.path):
-            raise SetupError(f"{self.path} is not mounted")
+            raise Failed(f"{self.path} is not mounted")
         return self.path

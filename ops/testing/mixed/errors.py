@@ -1,4 +1,4 @@
-"""The three kinds of failure."""
+"""Failures of Ashlar. The harness's Failed is one of the test itself, and has exit code 2."""
 
 
 class Violation(Exception):
@@ -7,7 +7,3 @@ class Violation(Exception):
 
 class Unavailable(Exception):
     """A connection, request or command failed, as it may during a fault."""
-
-
-class SetupError(Exception):
-    """The test harness itself failed. Ends the run with exit code 2."""

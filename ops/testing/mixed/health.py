@@ -48,10 +48,8 @@ class _Site:
 
     def start(self, machines: Sequence[str]) -> None:
         cluster = self.step.world.cluster
-        for name in machines:
-            cluster.start(name, with_keys=name not in self.keyless)
-        self.step.world.threads.require(lambda: all(map(cluster.ready, machines)),
-                                        f"not all of {machines} became ready")
+        cluster.await_ready({name: cluster.start(name, with_keys=name not in self.keyless)
+                             for name in machines})
 
     def cut_power(self, machines: Sequence[str], dead: Sequence[str]) -> None:
         self.note(f"lost power: {' '.join(machines)}; stay dead: {' '.join(dead)}")

@@ -20,12 +20,11 @@ import time
 import traceback
 from collections.abc import Callable, Sequence
 
-from ..harness import LAUNCHER
+from ..harness import LAUNCHER, namespaces
+from ..harness.processes import Failed
 from .cluster import MACHINES
-from .disk import TOOLS, run
-from .errors import SetupError, Unavailable, Violation
-
-_INSIDE = "ASHLAR_MIXED_NAMESPACES"
+from .disk import TOOLS
+from .errors import Unavailable, Violation
 
 
 def main(arguments: Sequence[str]) -> int:
@@ -37,19 +36,12 @@ def main(arguments: Sequence[str]) -> int:
         print(f"faults: install {' '.join(sorted(missing))}", file=sys.stderr)
         return 2
     options = _parse(arguments)
-    if os.getuid() != 0:
-        print("faults: the mixed scenario mounts file systems and needs root", file=sys.stderr)
-        return 2
-    if os.environ.get(_INSIDE) != str(os.getpid()):
-        # No other process may hold our mounts through a power cut, or share our network.
-        os.execvpe("unshare", ["unshare", "--mount", "--net", sys.executable, *sys.argv],
-                   os.environ | {_INSIDE: str(os.getpid())})
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
-        run("ip", "link", "set", "lo", "up")
+        namespaces.enter()  # no other process may hold our mounts through a power cut
         with tempfile.TemporaryDirectory(prefix="ashlar-mixed-") as scratch:
             return _run(options, pathlib.Path(scratch))
-    except (SetupError, OSError) as failure:
+    except (Failed, OSError) as failure:
         print(f"faults: {failure}", file=sys.stderr)
         return 2
 
@@ -107,10 +99,10 @@ def _run(options: argparse.Namespace, scratch: pathlib.Path) -> int:
                 world.journal.note(f"{words[0]}: {world.commands.diagnose(*words)}")
     except (Exception, KeyboardInterrupt) as failure:
         code, verdict = 2, f"INCOMPLETE: {failure!r}"
-        world.journal.note(traceback.format_exc(), show=not isinstance(failure, SetupError))
+        world.journal.note(traceback.format_exc(), show=not isinstance(failure, Failed))
     finally:
         signal.signal(signal.SIGTERM, signal.SIG_IGN)
-        world.threads.abort(SetupError("the run is over"))
+        world.threads.abort(Failed("the run is over"))
         world.commands.kill_all()
         world.api.kill()
         world.cluster.destroy()

@@ -7,7 +7,7 @@ They reach every machine during a partition, so that they also meet its outdated
 import pathlib
 from collections.abc import Iterable, Sequence
 
-from .disk import run
+from ..harness.processes import run
 
 _PREFIX = "198.51.100"  # reserved for documentation (RFC 5737)
 _BRIDGE = "switch"

@@ -10,7 +10,8 @@ import time
 import uuid
 from collections.abc import Callable, Generator
 
-from .cluster import NVME_PORT, host
+from ..harness.daemons import NVME_PORT
+from .cluster import host
 from .content import SECTOR
 from .errors import Violation
 

@@ -7,10 +7,10 @@ import shutil
 import signal
 from collections.abc import Sequence
 
+from ..harness.processes import run
 from . import checks, operations
 from .client import Client
 from .cluster import DUPLICATE, PEERS, SERVERS
-from .disk import run
 from .errors import Unavailable, Violation
 from .load import Step, step
 
@@ -66,10 +66,10 @@ def roll_back_peer(s: Step) -> None:
     with s.load():
         cluster.kill([peer])
         _restore(image, [cluster.data(peer)])
-        cluster.start(peer)
-        s.world.threads.require(lambda: cluster.ready(peer) or cluster.exited(peer),
+        daemon = cluster.start(peer)
+        s.world.threads.require(daemon.ready_or_exited,
                                 f"the rolled-back {peer} neither served nor exited")
-        if cluster.exited(peer):
+        if daemon.exited():
             s.world.journal.count("outcomes", "rolled-back peers refused")
             cluster.kill([peer])
             shutil.rmtree(cluster.data(peer))
@@ -84,10 +84,9 @@ def duplicate_server(s: Step) -> None:
              [cluster.data(DUPLICATE), cluster.device(DUPLICATE)])
     checks.await_redundancy(s.world)  # the original counts as alive again after its pause
     with s.load():
-        cluster.start(DUPLICATE, identity=server)
-        s.world.threads.wait(lambda: cluster.ready(DUPLICATE) or cluster.exited(DUPLICATE),
-                             5 + 4 * s.world.commands.usual_seconds)
-        if cluster.ready(DUPLICATE):
+        duplicate = cluster.start(DUPLICATE, identity=server)
+        s.world.threads.wait(duplicate.ready_or_exited, 5 + 4 * s.world.commands.usual_seconds)
+        if duplicate.ready():
             raise Violation(f"a second process with the identity of the living {server} serves")
         cluster.kill([DUPLICATE])
 
@@ -106,8 +105,7 @@ def _roll_back_server(s: Step, running: bool, device_only: bool, others_away: bo
     if others_away:
         cluster.stop([other for other in SERVERS if other != server])
     _restore(image, [cluster.device(server)] + ([] if device_only else [cluster.data(server)]))
-    cluster.start(server)
-    world.threads.require(lambda: cluster.ready(server) or cluster.exited(server),
+    world.threads.require(cluster.start(server).ready_or_exited,
                           f"the rolled-back {server} did not start")
     world.threads.run_all([functools.partial(_read_if_served, world.client(volume, s.rng), server)
                            for volume in world.shared_volumes()])

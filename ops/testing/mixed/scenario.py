@@ -5,11 +5,11 @@ import random
 import time
 from collections.abc import Sequence
 
+from ..harness.processes import Failed
 from . import (api_operations, checks, composites, csi_operations,  # noqa: F401 - they register
                damage, faults, health, placement, replication, rewrites, rollbacks, space)
 from .client import REQUESTS
 from .deck import Deck
-from .errors import SetupError
 from .load import STEPS, Step
 from .operations import OPERATIONS
 from .world import World
@@ -46,4 +46,4 @@ def run(world: World, seed: int, minutes: float, step_names: Sequence[str],
     missed = [name for group, names in expected.items() for name in names
               if not world.journal.counts[group, name]]
     if missed:
-        raise SetupError(f"not reached: {', '.join(missed)}")
+        raise Failed(f"not reached: {', '.join(missed)}")

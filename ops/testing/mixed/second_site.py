@@ -4,21 +4,22 @@ import contextlib
 import subprocess
 from collections.abc import Iterator
 
-from .cluster import METADATA
+from ..harness.daemons import API_PORT, LOCAL_METADATA, LOCAL_NBD, LOOPBACK, local_arguments
 from .commands import Commands, Json
 from .content import MIB, SECTOR
 from .errors import Unavailable
 from .image import Image
 from .task import Task
 
-_GROUP, _PEER, _NBD, _API, _MAIN_API = (f"127.0.0.1:{port}" for port in range(19980, 19985))
+_API, _MAIN_API = (f"{LOOPBACK}:{API_PORT + offset}" for offset in (1, 2))
 
 
 class SecondSite:
     def __init__(self, task: Task) -> None:
         self._task, world = task, task.world
         self.name = task.name("site")  # each cluster's name for the other, and that of the group
-        self.commands = Commands(world.cluster.launcher, world.journal, world.threads, _GROUP)
+        self.commands = Commands(world.cluster.launcher, world.journal, world.threads,
+                                 LOCAL_METADATA)
 
     @contextlib.contextmanager
     def running(self) -> Iterator[None]:
@@ -26,16 +27,14 @@ class SecondSite:
         world = self._task.world
         home, keys = world.scratch / self.name, world.cluster.key_files
         home.mkdir()
+        peer, server = local_arguments(home, 1024 * MIB)
         daemons: list[list[object]] = [
-            [_GROUP, "metadata", "--id", "m", "--peers", f"m@{_GROUP}", "--dir", home / "metadata"],
-            [_GROUP, "server", "--name", "s", "--dir", home / "server", "--master-key", keys[1],
-             "--device", f"{home}/device={1024 * MIB}", "--peer", _PEER, "--nbd", _NBD],
-            [_GROUP, "api", "--listen", _API], [_GROUP, "runner"],
-            [METADATA, "api", "--listen", _MAIN_API], [METADATA, "runner", "--name", self.name]]
+            peer, [*server, "--master-key", keys[1]], ["api", "--listen", _API], ["runner"]]
         with contextlib.ExitStack() as stack:
             for words in daemons:
-                process = stack.enter_context(world.cluster.spawn("site", "--metadata", *words))
-                stack.callback(process.kill)
+                stack.push(world.cluster.spawn("site", *words, metadata=LOCAL_METADATA))
+            stack.push(world.cluster.spawn("site", "api", "--listen", _MAIN_API))
+            stack.push(world.cluster.spawn("site", "runner", "--name", self.name))
             for issuer, user, api, key in ((world.commands, self.commands, _MAIN_API, keys[1]),
                                            (self.commands, world.commands, _API, keys[0])):
                 token = home / api
@@ -54,10 +53,10 @@ class SecondSite:
         file = self._task.world.scratch / self.name / "data"
         file.write_bytes(image.render(sectors))
         request = f"write -s {file} {sectors.start * SECTOR} {len(sectors) * SECTOR}"
-        self._run("qemu-io", "-f", "raw", "-c", request, f"nbd://{_NBD}/{volume}")
+        self._run("qemu-io", "-f", "raw", "-c", request, f"{LOCAL_NBD}/{volume}")
 
     def read(self, export: str) -> bytes:
-        return self._run("nbdcopy", f"nbd://{_NBD}/{export}", "-")
+        return self._run("nbdcopy", f"{LOCAL_NBD}/{export}", "-")
 
     def _run(self, *command: str) -> bytes:
         def attempt() -> bytes:

@@ -1,9 +1,9 @@
 """Threads and waiting. The first exception in any thread ends every wait in all of them."""
 
 import threading
-import time
 from collections.abc import Callable, Iterable, Iterator
 
+from ..harness.processes import poll
 from .errors import Violation
 
 LIMIT = 300  # seconds for anything that must happen in a cluster without faults
@@ -31,14 +31,9 @@ class Threads:
             raise self._failures[0]
 
     def poll(self, seconds: float = LIMIT, interval: float = 0.1) -> Iterator[None]:
-        """Yields at once, and then at intervals until the time is over."""
-        end = time.monotonic() + seconds
-        while True:
+        for _ in poll(seconds, interval):
             self.check()
             yield
-            if time.monotonic() >= end:
-                return
-            time.sleep(interval)
 
     def wait(self, done: Callable[[], object], seconds: float, interval: float = 0.05) -> bool:
         return any(done() for _ in self.poll(seconds, interval))

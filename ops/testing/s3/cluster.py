@@ -6,10 +6,9 @@ import pathlib
 import random
 
 from ..harness import LAUNCHER
+from ..harness.daemons import LOCAL_METADATA, LOCAL_NBD, Daemon, local_arguments
 from ..harness.processes import Process
 
-METADATA = "127.0.0.1:10601"
-NBD = "nbd://127.0.0.1:10809"
 MIB = 1 << 20
 
 
@@ -20,24 +19,21 @@ class Cluster:
         self._random = random.Random(1)
         self._env = {name: value for name, value in os.environ.items()
                      if not name.startswith("AWS_") and not name.lower().endswith("_proxy")}
-        self._env |= {"HOME": str(scratch), "ASHLAR_METADATA": METADATA, "ASHLAR_BUILD": "never"}
-        (scratch / "device").mkdir()
-        self.peer = self.ashlar("metadata", "--id", "m1", "--dir", scratch / "peer",
-                                "--peers", f"m1@{METADATA}")
-        self.server = self.ashlar("server", "--name", "s1", "--dir", scratch / "server",
-                                  "--device", f"{scratch}/device=2GiB",
-                                  "--ready-file", scratch / "ready")
+        self._env.update(HOME=str(scratch), ASHLAR_METADATA=LOCAL_METADATA, ASHLAR_BUILD="never")
+        self.peer, self.server = (
+            Daemon([LAUNCHER, *words], logs / f"{words[0]}.log", scratch, self._env)
+            for words in local_arguments(scratch, 2048 * MIB))
 
     def ashlar(self, *words: object, env: dict[str, str] | None = None) -> Process:
-        return self._start([LAUNCHER, *words], str(words[0]), env or {})
+        return self._start([LAUNCHER, *words], str(words[0]), env)
 
-    def _start(self, words: list[object], name: str, env: dict[str, str]) -> Process:
+    def _start(self, words: list[object], name: str, env: dict[str, str] | None = None) -> Process:
         log = self._logs / f"{next(self._numbers):02}-{name}.log"
-        return Process(words, log, self._env | env)
+        return Process(words, log, self._env | (env or {}))
 
     def create(self, volume: str, mib: int) -> bytes:
         """Creates a volume that is full of random bytes, and returns them."""
-        self.server.runs_until("it serves", (self.scratch / "ready").exists)
+        self.server.runs_until("it serves", self.server.ready)
         self.ashlar("volume", "create", volume, "--size", f"{mib}MiB", "--mirrors", 1).succeeds()
         return self.overwrite(volume, mib)
 
@@ -45,10 +41,10 @@ class Cluster:
         content = self._random.randbytes(mib * MIB)
         image = self.scratch / "written"
         image.write_bytes(content)
-        self._start(["nbdcopy", "--flush", image, f"{NBD}/{volume}"], "nbdcopy", {}).succeeds()
+        self._start(["nbdcopy", "--flush", image, f"{LOCAL_NBD}/{volume}"], "nbdcopy").succeeds()
         return content
 
     def read(self, volume: str) -> bytes:
         image = self.scratch / "read"
-        self._start(["nbdcopy", f"{NBD}/{volume}", image], "nbdcopy", {}).succeeds()
+        self._start(["nbdcopy", f"{LOCAL_NBD}/{volume}", image], "nbdcopy").succeeds()
         return image.read_bytes()
