@@ -24,6 +24,11 @@ class Deck:
         return self._left.pop()
 
 
+def share(cards: Iterable[str], part: int, parts: int) -> list[str]:
+    """Deals the cards in turn to the parts, which count from 1 and wrap around."""
+    return sorted(cards)[(part - 1) % parts::parts]
+
+
 def fork(rng: random.Random) -> random.Random:
     """Returns a separate generator, for another thread or a timing-dependent number of draws."""
     return random.Random(rng.getrandbits(64))

@@ -12,6 +12,7 @@ import importlib.util
 import os
 import pathlib
 import random
+import re
 import shutil
 import signal
 import sys
@@ -23,6 +24,7 @@ from collections.abc import Callable, Sequence
 from ..harness import LAUNCHER, namespaces
 from ..harness.processes import Failed
 from .cluster import MACHINES
+from .deck import share
 from .disk import TOOLS
 from .errors import Unavailable, Violation
 
@@ -68,12 +70,23 @@ def _parse(arguments: Sequence[str]) -> argparse.Namespace:
                         help="only some of: " + ", ".join(STEP_NAMES))
     parser.add_argument("--operations", type=subset(OPERATION_NAMES), default=OPERATION_NAMES,
                         metavar="A,B", help="only some of: " + ", ".join(OPERATION_NAMES))
+    parser.add_argument("--part", metavar="K/N",
+                        help="only the K-th of N shares of the steps and of the operations")
     parser.add_argument("--launcher", type=pathlib.Path, metavar="FILE", default=LAUNCHER,
                         help="the ops/bin/ashlar of another build")
     parser.add_argument("--out", type=pathlib.Path, metavar="DIR",
                         help="keep the history and the logs there; else only those of a failure "
                              "are kept, in a temporary directory")
-    return parser.parse_args(arguments)
+    options = parser.parse_args(arguments)
+    if options.part is not None:
+        numbers = re.fullmatch(r"(\d+)/(\d+)", options.part)
+        maximum = min(len(options.steps), len(options.operations))
+        part, parts = map(int, numbers.groups()) if numbers else (0, 0)
+        if not 1 <= part <= parts <= maximum:
+            parser.error(f"--part needs K/N with 1 <= K <= N <= {maximum}")
+        options.steps = share(options.steps, part, parts)
+        options.operations = share(options.operations, part + options.seed, parts)
+    return options
 
 
 def _run(options: argparse.Namespace, scratch: pathlib.Path) -> int:
@@ -89,7 +102,7 @@ def _run(options: argparse.Namespace, scratch: pathlib.Path) -> int:
     started, code, verdict = time.monotonic(), 0, "all right"
     try:
         scenario.run(world, options.seed, options.minutes, options.steps, options.operations,
-                     options.partial)
+                     options.partial, repeat_steps=not options.part)
     except Violation as violation:
         code, verdict = 1, f"WRONG: {violation}"
         world.journal.note(verdict)

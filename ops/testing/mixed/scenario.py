@@ -15,18 +15,26 @@ from .operations import OPERATIONS
 from .world import World
 
 STEP_NAMES, OPERATION_NAMES = sorted(STEPS), sorted(OPERATIONS)
+SHORT_STEPS = ["cut-power-of-some", "freeze-servers", "kill-commands", "kill-peers", "kill-servers",
+               "partition-cluster", "stop-daemons"]
 
 
 def run(world: World, seed: int, minutes: float, step_names: Sequence[str],
-        operation_names: Sequence[str], partial: bool) -> None:
+        operation_names: Sequence[str], partial: bool, repeat_steps: bool) -> None:
+    """Operations that are left after the last step run in SHORT_STEPS, unless the given steps may
+    be repeated and do run operations."""
     end = time.monotonic() + 60 * minutes
     steps = Deck(step_names, random.Random(f"{seed} steps"))
+    short_steps = Deck(SHORT_STEPS, random.Random(f"{seed} short steps"))
     operations = Deck(operation_names, random.Random(f"{seed} operations"))
     world.cluster.create()
     world.api.create_token(world.commands)
     Step(world, random.Random(f"{seed} 0"), 0, operations).balance_volumes()
     for number in itertools.count(1):
-        name = steps.draw()
+        use_short = (steps.all_drawn and not operations.all_drawn
+                     and not (repeat_steps and operations.drawn))
+        repeat_steps &= not use_short
+        name = (short_steps if use_short else steps).draw()
         world.journal.note(f"step {number}: {name}", show=True)
         STEPS[name](Step(world, random.Random(f"{seed} {number}"), number, operations))
         world.journal.count("steps", name)

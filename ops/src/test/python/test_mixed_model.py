@@ -12,7 +12,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3]))
 
 from testing.mixed.capture import Capture  # noqa: E402
 from testing.mixed.content import SECTOR, content  # noqa: E402
-from testing.mixed.deck import Deck  # noqa: E402
+from testing.mixed.deck import Deck, share  # noqa: E402
 from testing.mixed.device_log import BLOCK, CLASSES, damage  # noqa: E402
 from testing.mixed.errors import Violation  # noqa: E402
 from testing.mixed.image import Image, check_diff  # noqa: E402
@@ -192,6 +192,12 @@ class DeckTest(unittest.TestCase):
         self.assertNotEqual(deal(1), deal(2))
         self.assertEqual(list("abcdefgh"), sorted(deal(1)[:8]))
         self.assertEqual(list("abcdefgh"), sorted(deal(1)[8:]))
+
+    def test_puts_every_card_into_one_share_and_leaves_no_share_empty(self):
+        for parts in range(1, 9):
+            shares = [share("hgfedcba", part + 5, parts) for part in range(parts)]
+            self.assertEqual(list("abcdefgh"), sorted(sum(shares, [])))
+            self.assertTrue(all(shares))
 
 
 if __name__ == "__main__":
