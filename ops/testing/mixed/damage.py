@@ -1,18 +1,20 @@
-"""Steps that damage stored blocks, but always leave a good copy of each.
+"""Steps that damage stored blocks.
 
-Each step ends when the scrub has repaired all damage, because a later fault may destroy the copies
-that were left.
+Each step ends when all damage is repaired or overwritten, because a later fault may destroy the
+good copies that were left.
 """
 
+import contextlib
 import functools
 import mmap
 import os
 import shutil
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
-from ..harness.processes import Failed
+from ..harness.daemons import NBD_PORT
+from ..harness.processes import Failed, attempt
 from . import checks, device_log, operations
-from .cluster import SERVERS
+from .cluster import SERVERS, host
 from .commands import Json
 from .content import MIB
 from .errors import Unavailable, Violation
@@ -34,6 +36,7 @@ def damage_blocks(s: Step) -> None:
     with s.load():
         pass
     _await_repair(s.world, servers)
+    _check_lost_block(s.task())
 
 
 @step
@@ -68,6 +71,41 @@ def damage_before_move(s: Step) -> None:
     _await_repair(world, servers)
     task.command("settings", "--balancer", "on")
     s.balance_volumes()
+
+
+def _check_lost_block(task: Task) -> None:
+    """A block is damaged on all mirrors. Health must say so until the block is overwritten."""
+    world, pattern = task.world, 0xA5  # unlike the clients' data, it occurs in no other volume
+    volume = operations.create_with(task, 2 * MIB, 2 * MIB, len(SERVERS), ballast=True)
+
+    def succeeds(request: str) -> bool:
+        return not attempt("qemu-io", "-f", "raw", "-c", f"{request} 0 {device_log.BLOCK}",
+                           f"nbd://{host(SERVERS[0])}:{NBD_PORT}/{volume.name}").returncode
+
+    def reports() -> list[bool]:
+        row = task.query("volume", "list", "--prefix", volume.name)["volumes"][0]
+        kinds = [problem["kind"] for problem in task.query("status")["problems"]]
+        return ["unreadable-block" in row["condition"]["causes"], "block-unreadable" in kinds]
+
+    world.threads.require(lambda: succeeds(f"write -P {pattern}"), f"{volume.name} took no write")
+    task.fill(volume, [MIB])
+    checks.await_redundancy(world)
+    world.cluster.stop(SERVERS)
+    for server in SERVERS:
+        with _mapped_log(world, server) as log:
+            while (at := log.find(bytes([pattern]) * device_log.BLOCK)) >= 0:
+                log[at + device_log.BLOCK // 2] ^= 1
+    world.cluster.heal()
+
+    def found() -> bool:
+        if succeeds("read"):
+            raise Violation(f"a read of the lost block of {volume.name} succeeds")
+        return all(reports())
+    world.threads.require(found, f"the lost block of {volume.name} was not reported", 1)
+    task.fill(volume)
+    world.threads.require(lambda: not any(reports()), f"{volume.name} did not become healthy", 1)
+    task.verify(volume)
+    operations.delete(task, volume)
 
 
 def _create_parent(s: Step) -> tuple[Volume, list[str]]:
@@ -106,14 +144,20 @@ def _damage(s: Step, servers: Sequence[str]) -> None:
     world.journal.note(f"  on {' '.join(servers)}", show=True)
     checks.stop_redundant_servers(world, servers)
     for server, block_class in zip(servers, s.rng.sample(range(device_log.CLASSES), len(servers))):
-        with (world.cluster.device(server) / "log").open("r+b") as file:
-            with mmap.mmap(file.fileno(), 0) as log:
-                device_log.damage(log, block_class)
-            os.fsync(file)
+        with _mapped_log(world, server) as log:
+            device_log.damage(log, block_class)
         bad = world.commands.report("device", "verify", world.cluster.device(server))["badBlocks"]
         if not bad:
             raise Failed(f"'device verify' finds none of the damage on {server}")
         world.journal.count("outcomes", "stored blocks damaged", len(bad))
+
+
+@contextlib.contextmanager
+def _mapped_log(world: World, server: str) -> Iterator[mmap.mmap]:
+    with (world.cluster.device(server) / "log").open("r+b") as file:
+        with mmap.mmap(file.fileno(), 0) as log:
+            yield log
+        os.fsync(file)
 
 
 def _start_with_scrub(world: World, servers: Sequence[str]) -> None:

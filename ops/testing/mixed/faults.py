@@ -11,7 +11,7 @@ from .task import Task
 from .volume import Change
 
 
-def _choose(s: Step, machines: Sequence[str], *counts: int) -> list[str]:
+def choose(s: Step, machines: Sequence[str], *counts: int) -> list[str]:
     chosen = s.rng.sample(machines, s.rng.choice(counts))
     s.world.journal.note(f"  on {' '.join(chosen)}", show=True)
     return chosen
@@ -24,7 +24,7 @@ def _last(s: Step, *seconds: float) -> None:
 @step
 def kill_servers(s: Step) -> None:
     with s.load():
-        s.world.cluster.kill(_choose(s, SERVERS, 1, 1, 2, 4))
+        s.world.cluster.kill(choose(s, SERVERS, 1, 1, 2, 4))
         _last(s, 0, 1, 3)
 
 
@@ -32,7 +32,7 @@ def kill_servers(s: Step) -> None:
 def grow_device(s: Step) -> None:
     """The device grows after a crash, before it has been recovered."""
     with s.load():
-        server, = _choose(s, SERVERS, 1)
+        server, = choose(s, SERVERS, 1)
         s.world.cluster.kill([server])
         s.world.commands.report("device", "grow", s.world.cluster.device(server),
                                 "--size", DEVICE_BYTES + 16 * MIB)
@@ -41,7 +41,7 @@ def grow_device(s: Step) -> None:
 @step
 def kill_peers(s: Step) -> None:
     with s.load():
-        s.world.cluster.kill(_choose(s, PEERS, 1, 2, 3))
+        s.world.cluster.kill(choose(s, PEERS, 1, 2, 3))
         _last(s, 0, 1, 3)
 
 
@@ -54,20 +54,20 @@ def kill_commands(s: Step) -> None:
 @step
 def stop_daemons(s: Step) -> None:
     with s.load():
-        s.world.cluster.stop(_choose(s, DAEMONS, 1, 2, 3))
+        s.world.cluster.stop(choose(s, DAEMONS, 1, 2, 3))
 
 
 @step
 def freeze_servers(s: Step) -> None:
     with s.load():
-        s.world.cluster.pause(_choose(s, SERVERS, 1, 1, 2))
+        s.world.cluster.pause(choose(s, SERVERS, 1, 1, 2))
         _last(s, 0.7, 1.5, 3, 7)
 
 
 @step
 def freeze_peers(s: Step) -> None:
     with s.load():
-        s.world.cluster.pause(_choose(s, PEERS, 1, 2))
+        s.world.cluster.pause(choose(s, PEERS, 1, 2))
         _last(s, 1.5, 3, 7)
 
 
@@ -75,7 +75,7 @@ def freeze_peers(s: Step) -> None:
 def partition_servers(s: Step) -> None:
     """All servers still reach the metadata group, which therefore takes none of them for dead."""
     with s.load():
-        side = _choose(s, SERVERS, 1, 2)
+        side = choose(s, SERVERS, 1, 2)
         others = [server for server in SERVERS if server not in side]
         _partition(s, side, s.rng.sample(others, s.rng.randint(1, len(others))))
 
@@ -85,7 +85,7 @@ def partition_cluster(s: Step) -> None:
     """Some servers lose the quorum, and perhaps take the leader with them."""
     leader = s.task().query("status")["leader"]
     with s.load():
-        side = _choose(s, SERVERS, 1, 2, 4) + s.rng.choice([[], [leader], [leader]])
+        side = choose(s, SERVERS, 1, 2, 4) + s.rng.choice([[], [leader], [leader]])
         _partition(s, side, [daemon for daemon in DAEMONS if daemon not in side])
 
 
@@ -102,7 +102,7 @@ def _partition(s: Step, side: Sequence[str], others: Sequence[str]) -> None:
 def hang_disks(s: Step) -> None:
     """The longest hang exceeds the request timeout."""
     with s.load():
-        for machine in _choose(s, SERVERS, 1, 2, 4):
+        for machine in choose(s, SERVERS, 1, 2, 4):
             s.world.cluster.disks[machine].freeze()
         _last(s, 2, 7, 7, 23)
 
@@ -111,7 +111,7 @@ def hang_disks(s: Step) -> None:
 def cut_power_of_some(s: Step) -> None:
     s.world.expect_power_cut()
     with s.load():
-        s.world.cluster.cut_power(_choose(s, SERVERS, 1, 2, 3), disks_first=s.rng.random() < 0.5)
+        s.world.cluster.cut_power(choose(s, SERVERS, 1, 2, 3), disks_first=s.rng.random() < 0.5)
 
 
 @step
@@ -119,14 +119,6 @@ def cut_power_of_all(s: Step) -> None:
     s.world.expect_power_cut()
     with s.load():
         s.world.cluster.cut_power(DAEMONS)
-
-
-@step
-def fill_file_systems(s: Step) -> None:
-    with s.load():
-        for machine in _choose(s, SERVERS, 1, 2, 4):
-            s.world.cluster.disks[machine].fill(leave=s.rng.choice([0, 1, 4]) * MIB)
-        _last(s, 3)
 
 
 @step
@@ -142,9 +134,12 @@ def fill_two_devices(task: Task, server: str, spare: int) -> None:
     """Writes to the new volume 'filler' until it gets ENOSPC, and then frees `spare` bytes."""
     task.command("volume", "create", "filler", "--size", DEVICE_BYTES, "--mirrors", 2,
                  done_if="ALREADY_EXISTS")
+    write_until_full(task, server, "filler", spare)
 
+
+def write_until_full(task: Task, server: str, volume: str, spare: int = 0) -> None:
     def fill() -> None:
-        with Connection([server], "filler") as connection:
+        with Connection([server], volume) as connection:
             for start in range(0, DEVICE_BYTES // SECTOR, MIB // SECTOR):
                 sectors = range(start, start + MIB // SECTOR)
                 error = connection.reply(connection.send(Change("write", sectors)))

@@ -48,7 +48,11 @@ def interrupt_restore(task: Task) -> None:
 
 @operation(volumes=0)
 def interrupt_restore_as_new_volume(task: Task) -> None:
+    """The new volume replaces a deleted one, so it must get its settings and labels."""
     source, name = _create(task), task.name("v")
+    task.command("volume", "set", source.name, "--iops", 5000)
+    task.command("volume", "label", source.name, f"saved={source.name}")
+    saved = task.query("volume", "show", source.name)
     backup, image = operations.back_up(task, source)
     store = operations.store_options(task, source)
     words = ["backup", "restore", backup, "--to", name, "--mirrors", 2,
@@ -64,12 +68,17 @@ def interrupt_restore_as_new_volume(task: Task) -> None:
 
     _interrupt(task, name, words, reset=delete)
     _check_refusals(task, name, store)
-    if _end(task, name, words):
-        restored = task.add(name, image.copy(), source.encrypted)
-        task.verify(restored)
-        operations.delete(task, restored)
-    elif exists():
-        raise Violation(f"{name} still exists after its restore was undone")
+    if not _end(task, name, words):
+        if exists():
+            raise Violation(f"{name} still exists after its restore was undone")
+        task.command(*words, done_if="ALREADY_EXISTS")
+    shown = task.query("volume", "show", name)
+    for field in ("labels", "limits", "extentSize"):
+        if shown.get(field) != saved[field]:
+            raise Violation(f"{name} has the {field} {shown.get(field)}, not {saved[field]}")
+    restored = task.add(name, image.copy(), source.encrypted)
+    task.verify(restored)
+    operations.delete(task, restored)
 
 
 def is_recorded(task: Task, name: str) -> bool:

@@ -1,12 +1,12 @@
-"""A step in which background work competes with clients for the last free space."""
+"""Steps in which background work or another program competes with clients for free space."""
 
 import threading
 import time
 
-from . import checks, operations, rewrites, runner
+from . import checks, faults, operations, rewrites, runner
 from .capture import Capture
 from .client import Client
-from .cluster import SERVERS
+from .cluster import DEVICE_BYTES, SERVERS
 from .content import MIB, SECTOR, content
 from .errors import Violation
 from .load import Step, step
@@ -17,6 +17,7 @@ FILL = 0.8  # of each device, so that three devices cannot hold the data of four
 BALLAST_BYTES, BALLAST_EXTENT_BYTES = 256 * MIB, 4 * MIB
 IMPORT_BYTES = 64 * MIB  # its two copies exceed the free space of all devices
 SETTLED_SECONDS = 4
+SHORTAGE_SECONDS = 30  # SpaceOrder.LASTING
 
 
 @step
@@ -61,6 +62,46 @@ def repair_on_nearly_full_devices(s: Step) -> None:
     checks.check_contents(world, s.rng)
     operations.delete(task, ballast)
     operations.delete(task, busy)
+
+
+@step
+def fill_file_systems(s: Step) -> None:
+    cluster = s.world.cluster
+    with s.load():
+        for machine in faults.choose(s, SERVERS, 1, 2, 4):
+            cluster.disks[machine].fill(leave=s.rng.choice([0, 1, 4]) * MIB)
+        s.world.threads.sleep(3)
+    allocated, server = min(((cluster.device(name) / "log").stat().st_blocks * SECTOR, name)
+                            for name in SERVERS)
+    task = s.task()
+    if allocated < 0.7 * DEVICE_BYTES:  # earlier steps may have made the devices take all they need
+        _check_snapshot_on_full_file_system(task, server)
+
+
+def _check_snapshot_on_full_file_system(task: Task, server: str) -> None:
+    """A scheduled snapshot must stay, although its deletion would end the shortage."""
+    world, offsets = task.world, range(0, 8 * MIB, MIB)
+    task.command("settings", "--balancer", "off")
+    checks.await_redundancy(world)
+    volume = operations.create_with(task, DEVICE_BYTES, 64 * MIB, len(SERVERS), ballast=True)
+    task.fill(volume, offsets)
+    task.command("snapshot", "schedule", volume.name, "--every", "52w", "--keep", 2)
+    snapshot = _await_new_snapshot(task, volume, set())
+    task.fill(volume, offsets)
+    world.cluster.disks[server].fill(leave=0)
+
+    def reported() -> bool:
+        faults.write_until_full(task, server, volume.name)
+        return any(row["kind"] == "device-full" and "other files" in str(row)
+                   for row in task.query("status")["problems"])
+    world.threads.require(reported, f"the status did not name the full file system of {server}", 1)
+    world.threads.sleep(SHORTAGE_SECONDS + 2 * SETTLED_SECONDS)
+    if snapshot not in _scheduled_snapshots(task, volume):
+        raise Violation(f"{volume.name}@{snapshot} was deleted for another program's files")
+    world.journal.count("outcomes", "snapshots kept on a full file system")
+    world.cluster.heal()
+    operations.delete(task, volume)
+    task.command("settings", "--balancer", "on")
 
 
 def _create_ballast(task: Task) -> Volume:
