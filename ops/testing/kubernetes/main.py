@@ -1,5 +1,6 @@
 """Installs the Helm chart on a real Kubernetes with three nodes, and tests it. Needs root.
 
+    --list               prints the scenarios
     --fetch              installs Kubernetes and Helm from conda-forge
     [SCENARIO...]        runs these scenarios, or all
     --sidecars DIR       uses the real CSI sidecars in DIR, not stand-ins
@@ -79,7 +80,7 @@ def run_scenarios(args: argparse.Namespace) -> bool:
 def parse(arguments: list[str]) -> argparse.Namespace:
     parser = program.parser("kubernetes", __doc__, SCENARIOS)
     mode = parser.add_mutually_exclusive_group()
-    for flag in ("--fetch", "--keep", "--reuse"):
+    for flag in ("--list", "--fetch", "--keep", "--reuse"):
         mode.add_argument(flag, action="store_true")
     mode.add_argument("--exec", nargs=argparse.REMAINDER, metavar="COMMAND")
     parser.add_argument("--sidecars", type=program.path, metavar="DIR", help=(
@@ -94,7 +95,9 @@ def main(arguments: list[str]) -> None:
     args, scratch = parse(arguments), sandbox.scratch()
     this_command = [sys.executable, *sys.argv]
     try:
-        if args.fetch:
+        if args.list:
+            print(*SCENARIOS, sep="\n")
+        elif args.fetch:
             cluster.PROGRAMS.fetch()
         elif args.exec is not None:
             sandbox.enter(args.exec or ["bash"], cluster.ENV)
