@@ -33,7 +33,7 @@ def disk_with_package(scratch: pathlib.Path) -> pathlib.Path:
 
 @scenario(*SHARED_CLUSTER, slow=True)
 def attach_unit(stage: Stage) -> None:
-    """a guest with systemd mounts a volume as clients.md says. It keeps writing through a restart
+    """a guest with systemd mounts a volume as use/clients.md says. It writes through a restart
     of the attach unit; a stop unmounts and detaches the volume, and a start mounts it again.
     A reboot waits for programs that keep a mount busy"""
     stage.cluster.ashlar("volume", "create", "db", "--size", "64MiB")

@@ -39,7 +39,7 @@ def longest(load: Load) -> float:
 
 
 def replace_processes(stage: Stage, host: Host, targets: list[Target]) -> None:
-    """Follows the procedure of docs/upgrade.md."""
+    """Follows the procedure of docs/operate/upgrade.md."""
     cluster = stage.cluster
     what = "rolling restart" if cluster.first_build == OPS else "rolling upgrade"
     load = Load(host, targets)

@@ -17,7 +17,7 @@ from stage import Stage
 
 SOURCE = parts.OPS / "proxmox"
 LIBRARY = SOURCE / "test"
-PAGE = parts.OPS / "docs" / "proxmox.md"
+PAGE = parts.OPS / "docs" / "install/proxmox.md"
 DISK_KIB = 8192
 
 

@@ -11,7 +11,7 @@ import time
 
 from cluster import Failed, run, until
 
-PAGE = pathlib.Path(__file__).resolve().parents[1] / "docs" / "clients.md"
+PAGE = pathlib.Path(__file__).resolve().parents[1] / "docs" / "use/clients.md"
 # The guest goes on this many rounds before and after each fault.
 ROUNDS = 3
 # A server is back and serves after that, on a machine that does other things, too.

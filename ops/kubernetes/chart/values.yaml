@@ -93,7 +93,7 @@ node:
     - operator: Exists
   podAnnotations: {}
 
-# Backups by storage class, and restores of claims. See the manual's page kubernetes-backups.md.
+# Backups by storage class, and restores of claims. See the manual's protect/kubernetes-backups.md.
 backup:
   # The store of classes that name none: s3://BUCKET/PREFIX, or a directory in 'volume'. Setting it starts the runners.
   store: ""

@@ -16,7 +16,7 @@ PACKAGES = ("python3-cinder", "python3-keystone", "cinder-common", "keystone", "
             "cinder-tempest-plugin", "rabbitmq-server", "qemu-utils",
             "mariadb-server", "python3-pymysql")
 INSIDE = pathlib.Path(__file__).with_name("inside")
-PAGE = OPS / "docs" / "openstack.md"
+PAGE = OPS / "docs" / "install/openstack.md"
 LIMIT = 1800  # seconds
 
 

@@ -15,7 +15,7 @@ from .cluster import HOME, NODES, run
 from .release import CHART, NAMESPACE, Release, wait
 from .scenarios import applications, scenario
 
-PAGE = page.PAGE.with_name("kubernetes-backups.md")
+PAGE = page.MANUAL / "protect/kubernetes-backups.md"
 STORE = HOME / "backups"  # all nodes see it
 RESTORE = "csi.ashlar.io/restore-from"
 USER = 10800

@@ -5,7 +5,8 @@ import re
 
 from ..harness import OPS
 
-PAGE = OPS / "docs" / "kubernetes.md"
+MANUAL = OPS / "docs"
+PAGE = MANUAL / "install/kubernetes.md"
 
 
 def manifests(page: pathlib.Path = PAGE) -> list[str]:

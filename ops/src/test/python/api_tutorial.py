@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Follows docs/tutorial.md, and then uses the other resources, with a generated API client.
+"""Follows docs/start/tutorial.md, and then uses the other resources, with a generated API client.
 
     api_tutorial.py URL SCRATCH CLUSTER
 

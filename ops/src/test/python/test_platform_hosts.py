@@ -111,7 +111,7 @@ print(AshlarDriver.SUPPORTS_ACTIVE_ACTIVE)"""
                                        PYTHONPATH=f"{self.root}/usr/lib/python3/dist-packages"))
 
     def test_the_manual_gives_all_services_of_cinder_several_paths(self) -> None:
-        page = (OPS / "docs/openstack.md").read_text(encoding="utf-8")
+        page = (OPS / "docs/install/openstack.md").read_text(encoding="utf-8")
         settings = configparser.ConfigParser(default_section="none")  # as in oslo.config
         settings.read_string(re.findall(r"```ini\n(.*?)```", page, re.DOTALL)[0])
         for section in ("DEFAULT", "ashlar"):

@@ -84,7 +84,7 @@ class AlertRulesTest {
 
     @Test
     void everyAlertHasATestAndIsInTheManual() throws IOException {
-        for (String file : List.of("metrics/alerts.test.yaml", "docs/metrics.md")) {
+        for (String file : List.of("metrics/alerts.test.yaml", "docs/reference/metrics.md")) {
             Set<String> missing = new TreeSet<>(find("alert: (\\w+)", read("metrics/alerts.yaml")));
             missing.removeAll(find("(Ashlar\\w+)", read(file)));
             assertEquals(Set.of(), missing, file);

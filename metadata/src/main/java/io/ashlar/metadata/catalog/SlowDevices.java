@@ -23,7 +23,7 @@ import java.util.stream.DoubleStream;
 import java.util.stream.LongStream;
 
 /**
- * Decides which devices are slow, from the latencies in heartbeats (recovery.md, "A device is
+ * Decides which devices are slow, from the latencies in heartbeats (operate/recovery.md, "A device is
  * slow"). The measurements are kept only in the leader's memory, and the verdict in the device's
  * row. Thread-safe.
  *

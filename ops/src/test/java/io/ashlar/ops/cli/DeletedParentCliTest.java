@@ -29,7 +29,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Follows "Name a deleted parent" in recovery.md, against an in-memory metadata group. */
+/** Follows "Name a deleted parent" in operate/recovery.md, against an in-memory metadata group. */
 class DeletedParentCliTest {
 
     private static final Holder FIRST = new Holder(new ServerId("s1"), 7);

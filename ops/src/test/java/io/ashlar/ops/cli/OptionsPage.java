@@ -20,7 +20,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * Generates {@code ops/docs/options.md} from the picocli model and the launcher's header comment.
+ * Generates {@code ops/docs/reference/options.md} from the picocli model and the launcher's header comment.
  */
 public final class OptionsPage {
 
@@ -31,7 +31,7 @@ public final class OptionsPage {
             This page is generated from the commands, and a test keeps it current. To regenerate it:
 
             ```
-            mvn -Pquick -pl ops -am test -Dtest=OptionsPageTest -Dsurefire.failIfNoSpecifiedTests=false; cp ops/target/options.md ops/docs/
+            mvn -Pquick -pl ops -am test -Dtest=OptionsPageTest -Dsurefire.failIfNoSpecifiedTests=false; cp ops/target/options.md ops/docs/reference/
             ```
 
             - SIZE is a number of bytes, with an optional unit: `512MiB`, `2GiB`, `1TiB`. A rate is a SIZE per second.

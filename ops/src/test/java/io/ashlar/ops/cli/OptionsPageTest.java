@@ -10,11 +10,11 @@ class OptionsPageTest {
 
     @Test
     void thePageOfOptionsIsThatOfTheCommands() throws Exception {
-        Path made = Path.of("target", "options.md");
+        Path made = Path.of("target/options.md");
         String text = OptionsPage.text();
         Files.writeString(made, text);
         assertTrue(
-                text.equals(Files.readString(Path.of("docs", "options.md"))),
-                "commands have changed: cp ops/target/options.md ops/docs/options.md");
+                text.equals(Files.readString(Path.of("docs", "reference/options.md"))),
+                "commands have changed: cp ops/target/options.md ops/docs/reference/options.md");
     }
 }

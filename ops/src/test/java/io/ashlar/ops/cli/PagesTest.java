@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.MatchResult;
@@ -27,6 +29,7 @@ import picocli.CommandLine;
 class PagesTest {
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path MANUAL = ROOT.resolve("ops/docs");
 
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
@@ -54,8 +57,17 @@ class PagesTest {
 
     private static final Pattern CLASS = Pattern.compile("([A-Z][a-z]+[A-Z]\\w*)(?:[.#]\\w+)?");
 
-    /** A comment's reference to a page and one of its headings. */
-    private static final Pattern REFERENCE = Pattern.compile("([\\w-]+)\\.md, \"([^\"]+)\"");
+    /** A page's path, with an anchor or with a quoted heading before or after it. */
+    private static final Pattern REFERENCE =
+            Pattern.compile(
+                    "(?:\"(?<before>[^\"]+)\" in )?(?<![\\w/-])(?<page>[\\w/-]+\\.md)\\b"
+                            + "(?:#(?<anchor>[\\w-]+)|\"?, \"(?<after>[A-Z][^\"]+)\")?");
+
+    /** A line break, with the marker that continues a comment. */
+    private static final Pattern LINE_BREAK = Pattern.compile("\n\\s*(?:\\*|//|#)? *");
+
+    /** Build output, and the NBD project's specification. */
+    private static final Pattern FOREIGN_PAGE = Pattern.compile(".*target/.*|doc/proto\\.md");
 
     private final Map<Path, String> pages = new TreeMap<>();
     private final List<String> wrong = new ArrayList<>();
@@ -73,7 +85,7 @@ class PagesTest {
         String recipes =
                 String.join(
                         "\n",
-                        groups(BLOCK, pages.getOrDefault(ROOT.resolve("ops/docs/clients.md"), "")));
+                        groups(BLOCK, pages.getOrDefault(MANUAL.resolve("use/clients.md"), "")));
         assertTrue(recipes.contains("discard=unmap") && !recipes.contains("werror"), recipes);
     }
 
@@ -111,24 +123,54 @@ class PagesTest {
                 .collect(Collectors.toSet());
     }
 
+    /** Covers comments, messages, units, charts, scripts and tests. */
     @Test
-    void headingsCitedInCommentsExist() throws IOException {
-        Map<String, Set<String>> headings = new TreeMap<>();
-        pages.forEach((page, text) ->
-                headings.computeIfAbsent(
-                                page.getFileName().toString().replace(".md", ""),
-                                _ -> new HashSet<>())
-                        .addAll(groups(HEADING, text)));
-        for (Path source : files(".java")) {
-            String content = Files.readString(source);
-            String text = content.contains(".md,") ? content.replaceAll("\\s+\\*?\\s*", " ") : "";
-            REFERENCE
-                    .matcher(text)
-                    .results()
-                    .filter(r -> !headings.getOrDefault(r.group(1), Set.of()).contains(r.group(2)))
-                    .forEach(r -> wrong.add(ROOT.relativize(source) + ": " + r.group()));
+    void pagesAndHeadingsNamedInSourcesExist() throws IOException {
+        for (Path source : files("")) {
+            String text = Files.readString(source, StandardCharsets.ISO_8859_1);
+            if (text.contains(".md") && !text.contains("\0") && !pages.containsKey(source)) {
+                brokenReferences(text).forEach(r -> wrong.add(ROOT.relativize(source) + ": " + r));
+            }
         }
         assertEquals(List.of(), wrong);
+    }
+
+    @Test
+    void aWrongChapterOrHeadingIsFound() {
+        for (String reference :
+                List.of(
+                        "see volumes%s",
+                        "file:/usr/share/doc/ashlar/nvme%s",
+                        "use/volumes%s#missing",
+                        "(protocol%s,\n * \"Missing\")",
+                        "\"Missing\" in ops/docs/use/volumes%s")) {
+            assertEquals(1, brokenReferences(reference.formatted(".md")).size(), reference);
+        }
+    }
+
+    private List<String> brokenReferences(String source) {
+        return REFERENCE
+                .matcher(LINE_BREAK.matcher(source).replaceAll(" "))
+                .results()
+                .filter(r -> !FOREIGN_PAGE.matcher(r.group("page")).matches() && !exists(r))
+                .map(MatchResult::group)
+                .toList();
+    }
+
+    /** A path starts at the manual or at the repository. A design page needs only its name. */
+    private boolean exists(MatchResult reference) {
+        String path = reference.group("page");
+        String anchor = reference.group("anchor");
+        List<String> headings =
+                Stream.of("before", "after").map(reference::group).filter(Objects::nonNull).toList();
+        return Stream.of(
+                        MANUAL.resolve(path.replaceFirst(".*(docs|doc/ashlar)/", "")),
+                        MANUAL.resolve("internals").resolve(path),
+                        ROOT.resolve(path))
+                .flatMap(page -> Stream.ofNullable(pages.get(page)))
+                .anyMatch(text ->
+                        groups(HEADING, text).containsAll(headings)
+                                && (anchor == null || anchors(text).contains(anchor)));
     }
 
     @Test
@@ -274,10 +316,10 @@ class PagesTest {
         try (Stream<Path> entries = Files.list(directory)) {
             for (Path entry : entries.toList()) {
                 String name = entry.getFileName().toString();
-                if (name.endsWith(ending)) {
+                if (name.endsWith(ending) && Files.isRegularFile(entry)) {
                     found.add(entry);
                 } else if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)
-                        && !name.matches("target|\\.git")) {
+                        && !name.matches("target|__pycache__|\\.(?!ci).*")) {
                     found.addAll(files(entry, ending));
                 }
             }

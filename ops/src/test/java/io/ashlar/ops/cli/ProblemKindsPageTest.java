@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Compares the table under "Problem kinds" in operate.md with the constants of {@link Problem}. */
+/** Compares the table under "Problem kinds" in operate/operate.md with the constants of {@link Problem}. */
 class ProblemKindsPageTest {
 
     private static final Pattern SECTION = Pattern.compile("(?ms)^#+ Problem kinds$.*?^#");
@@ -26,7 +26,7 @@ class ProblemKindsPageTest {
             }
         }
         Set<String> listed = new TreeSet<>();
-        SECTION.matcher(Files.readString(Path.of("docs", "operate.md")))
+        SECTION.matcher(Files.readString(Path.of("docs", "operate/operate.md")))
                 .results()
                 .flatMap(section -> ROW.matcher(section.group()).results())
                 .forEach(row -> listed.add(row.group(1)));

@@ -42,7 +42,7 @@ class VersionTest {
         assertEquals(PROJECT, first("localhost/ashlar:(.*)\"", "kubernetes/3-node.yaml"));
         assertEquals(PROJECT, first("__version__ = \"(.*)\"", "cinder/ashlar_cinder/__init__.py"));
         assertEquals(PROJECT, first("ARG VERSION=(.*)", "image/Containerfile"));
-        assertEquals(PROJECT, first("REGISTRY/ashlar:(.*)", "docs/kubernetes.md"));
+        assertEquals(PROJECT, first("REGISTRY/ashlar:(.*)", "docs/install/kubernetes.md"));
     }
 
     private static String first(String pattern, String file) {

@@ -256,7 +256,7 @@ class ApiIT {
         try (InputStream scrape =
                 URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
             assertEquals(
-                    metricNames(Files.readString(Path.of("docs", "api.md"))),
+                    metricNames(Files.readString(Path.of("docs", "use/api.md"))),
                     metricNames(new String(scrape.readAllBytes(), UTF_8)));
         }
     }

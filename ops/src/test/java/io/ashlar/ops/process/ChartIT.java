@@ -573,7 +573,7 @@ class ChartIT {
 
     @Test
     void theSidecarOfCsiAddonsMayReadOnlyTheSecretOfTheManualsClass() throws IOException {
-        String page = Files.readString(Path.of("docs", "replication.md"));
+        String page = Files.readString(Path.of("docs", "protect/replication.md"));
         int start = page.indexOf("apiVersion: replication.storage");
         JsonNode parameters =
                 parse(page.substring(start, page.indexOf("```", start)))

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Grows the disk of a running virtual machine with the procedure in clients.md. */
+/** Grows the disk of a running virtual machine with the procedure in use/clients.md. */
 @ExtendWith(OnSharedCluster.class)
 @Tag("long")
 class GrownDiskIT {

@@ -71,7 +71,7 @@ class PackageIT {
      * that need the kernel's driver.
      */
     private static void bootsBeforeTheCluster(Machines machines) {
-        blocks("clients.md", "Mount a volume at boot").getFirst().stream()
+        blocks("use/clients.md", "Mount a volume at boot").getFirst().stream()
                 .filter(command -> command.startsWith("echo "))
                 .forEach(command -> machines.run(1, command));
         // In a container, systemd ignores the lines of /etc/fstab that name a device.
@@ -203,7 +203,7 @@ class PackageIT {
 
     /** {@code alone} runs while only the first machine is installed, so there is no quorum. */
     private static void install(Machines machines, Path debian, Runnable alone) {
-        List<List<String>> steps = blocks("install.md", "The steps");
+        List<List<String>> steps = blocks("install/install.md", "The steps");
         assertEquals(2, steps.size(), steps::toString);
         assertTrue(steps.getFirst().size() <= COMMANDS, steps::toString);
         for (int machine = 1; machine <= MACHINES; machine++) {
@@ -279,7 +279,7 @@ class PackageIT {
 
     /** Also enables the Prometheus exporter, which needs Java modules that nothing else uses. */
     private static void removeAndInstall(Machines machines, int machine) {
-        machines.run(machine, blocks("install.md", "Files and units").getFirst().getFirst());
+        machines.run(machine, blocks("install/install.md", "Files and units").getFirst().getFirst());
         machines.run(machine, "apt remove -y ashlar && ! test -e /usr/lib/ashlar");
         machines.run(machine, "echo metrics = 127.0.0.1:9500 >>/etc/ashlar/metadata.conf");
         machines.run(machine, "! grep -sx java /proc/[0-9]*/comm | grep java");

@@ -89,9 +89,9 @@ class PageCommandsIT {
         for (String volume : List.of("data", "log")) {
             cluster.ashlar("volume", "create", volume, "--size", "16MiB");
         }
-        String listed = run(scratch, metadata, block("snapshots.md", "snapshot create", Map.of()));
+        String listed = run(scratch, metadata, block("protect/snapshots.md", "snapshot create", Map.of()));
         assertTrue(listed.contains("log@monday"), listed);
-        run(scratch, metadata, block("volumes.md", "volume export", Map.of("NAME", "data")));
+        run(scratch, metadata, block("use/volumes.md", "volume export", Map.of("NAME", "data")));
         assertTrue(Files.size(scratch.resolve("backup.qcow2")) > 0);
         run(scratch, metadata, "ashlar snapshot delete log@monday");
     }
@@ -111,7 +111,7 @@ class PageCommandsIT {
                     all ->
                             all.stream().filter(row -> row.state() == ServerState.EXPIRED).count()
                                     == 2);
-            run(scratch, metadata, block("operate.md", "server remove", Map.of()));
+            run(scratch, metadata, block("operate/operate.md", "server remove", Map.of()));
             run(scratch, metadata, "ashlar server remove s1");
             assertTrue(
                     servers(group).stream().noneMatch(row -> row.id().name().matches("s\\d")),
@@ -205,7 +205,7 @@ class PageCommandsIT {
 
     private static String followUndeletePage(LocalCluster cluster, String words)
             throws IOException {
-        return block("undelete.md", words, Map.of())
+        return block("protect/undelete.md", words, Map.of())
                 .lines()
                 .map(line -> cluster.ashlar(line.substring("ashlar ".length()).split(" ", -1)))
                 .collect(Collectors.joining());

@@ -168,7 +168,7 @@ class PrometheusIT {
      */
     private static Set<String> named() {
         try {
-            return Files.readAllLines(Path.of("docs", "metrics.md")).stream()
+            return Files.readAllLines(Path.of("docs", "reference/metrics.md")).stream()
                     .filter(line -> line.startsWith("| `"))
                     .map(line -> line.split("\\|", 3)[1])
                     .flatMap(cell -> METRIC.matcher(cell).results())

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the commands of tutorial.md and compares their output with the page.
+ * Runs the commands of start/tutorial.md and compares their output with the page.
  *
  * <p>Every complete run writes the page to {@code target/tutorial.md}, with the actual output. Copy
  * that file over the page after changing a message.
@@ -71,7 +71,7 @@ class TutorialIT {
 
     @Test
     void commandsPrintWhatThePageShows() throws IOException {
-        follow("tutorial.md");
+        follow("start/tutorial.md");
     }
 
     @Test
@@ -86,7 +86,7 @@ class TutorialIT {
             exports.append(
                     "export %s=%d%n".formatted(site, HostPort.parse(address.strip()).port() - 1));
         }
-        follow("replication-tutorial.md");
+        follow("protect/replication-tutorial.md");
     }
 
     private void follow(String name) throws IOException {
@@ -116,8 +116,9 @@ class TutorialIT {
             background.forEach(Program::close);
             run("ops/local-cluster stop --dir " + DIRECTORY_IN_PAGE + " || true");
         }
-        Files.writeString(Path.of("target", name), updated);
-        assertEquals(List.of(), differences, "if intended: cp ops/target/" + name + " ops/docs/");
+        Path written = Path.of("target").resolve(Path.of(name).getFileName());
+        Files.writeString(written, updated);
+        assertEquals(List.of(), differences, "if intended: cp ops/" + written + " ops/docs/" + name);
     }
 
     /** Runs a command once, or a query until it prints the expected text or the timeout expires. */

@@ -168,7 +168,7 @@ final class PublicationPlans {
                 .anyMatch(path -> path.subsystem().equals(key) && !path.authenticated())) {
             throw new Refusal(
                     ErrorCode.IN_USE,
-                    "NVMe host %s is connected to %s without authentication, and would lose those paths: first add its secret as security.md describes, or disconnect it"
+                    "NVMe host %s is connected to %s without authentication, and would lose those paths: first add its secret as install/security.md describes, or disconnect it"
                             .formatted(host, target.label()));
         }
         if (states.known().lost().containsKey(key)) {

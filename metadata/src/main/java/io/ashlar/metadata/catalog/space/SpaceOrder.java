@@ -36,7 +36,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
- * The one order in which the cluster gives up space (space.md).
+ * The one order in which the cluster gives up space (operate/space.md).
  *
  * <ol>
  *   <li>Background work pauses. Copies stop at the levels of {@link SpaceLimits}, and no point is
