@@ -2,8 +2,8 @@ package io.ashlar.dataplane.coordinator;
 
 /**
  * Renews the read leases that an extent's mirrors grant to the coordinator, and lets them expire
- * while the extent is idle (protocol.md, "Idle extents"). Correctness does not depend on timely
- * renewal, because every use of a read lease checks that it is still valid.
+ * while the extent is idle (protocol.md, "Read leases of idle extents"). Correctness does not
+ * depend on timely renewal, because every use of a read lease checks that it is still valid.
  */
 final class ReadLeaseRenewal {
     private final ExtentState state;

@@ -23,8 +23,8 @@ import java.util.stream.DoubleStream;
 import java.util.stream.LongStream;
 
 /**
- * Decides which devices are slow, from the latencies in heartbeats (operate/recovery.md, "A device is
- * slow"). The measurements are kept only in the leader's memory, and the verdict in the device's
+ * Decides which devices are slow, from the latencies in heartbeats (operate/recovery.md, "A device
+ * is slow"). The measurements are kept only in the leader's memory, and the verdict in the device's
  * row. Thread-safe.
  *
  * <p>Reads and writes are judged separately, in windows. A window is slow if its mean latency

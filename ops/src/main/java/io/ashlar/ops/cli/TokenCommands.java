@@ -44,7 +44,7 @@ final class TokenCommands {
                             required = true,
                             paramLabel = "ROLE",
                             description =
-                                    "viewer only reads; volumes also changes volumes; admin also changes servers and settings; replication only pulls what is offered to its remote.")
+                                    "viewer only reads; volumes also changes volumes; admin also changes servers and selectors; replication only pulls what is offered to its remote.")
                     Role role,
             @Option(
                             names = "--remote",

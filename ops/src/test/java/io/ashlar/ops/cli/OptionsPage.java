@@ -20,7 +20,8 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * Generates {@code ops/docs/reference/options.md} from the picocli model and the launcher's header comment.
+ * Generates {@code ops/docs/reference/options.md} from the picocli model and the launcher's header
+ * comment.
  */
 public final class OptionsPage {
 

@@ -162,7 +162,10 @@ class PagesTest {
         String path = reference.group("page");
         String anchor = reference.group("anchor");
         List<String> headings =
-                Stream.of("before", "after").map(reference::group).filter(Objects::nonNull).toList();
+                Stream.of("before", "after")
+                        .map(reference::group)
+                        .filter(Objects::nonNull)
+                        .toList();
         return Stream.of(
                         MANUAL.resolve(path.replaceFirst(".*(docs|doc/ashlar)/", "")),
                         MANUAL.resolve("internals").resolve(path),

@@ -11,7 +11,10 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Compares the table under "Problem kinds" in operate/operate.md with the constants of {@link Problem}. */
+/**
+ * Compares the table under "Problem kinds" in operate/operate.md with the constants of {@link
+ * Problem}.
+ */
 class ProblemKindsPageTest {
 
     private static final Pattern SECTION = Pattern.compile("(?ms)^#+ Problem kinds$.*?^#");

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows protect/restore-drills.md with an encrypted volume, and interrupts drills while they restore. */
+/**
+ * Follows protect/restore-drills.md with an encrypted volume, and interrupts drills while they
+ * restore.
+ */
 @Tag("long")
 @Tag("full")
 class DrillIT {

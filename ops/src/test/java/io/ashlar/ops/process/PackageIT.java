@@ -279,7 +279,8 @@ class PackageIT {
 
     /** Also enables the Prometheus exporter, which needs Java modules that nothing else uses. */
     private static void removeAndInstall(Machines machines, int machine) {
-        machines.run(machine, blocks("install/install.md", "Files and units").getFirst().getFirst());
+        machines.run(
+                machine, blocks("install/install.md", "Files and units").getFirst().getFirst());
         machines.run(machine, "apt remove -y ashlar && ! test -e /usr/lib/ashlar");
         machines.run(machine, "echo metrics = 127.0.0.1:9500 >>/etc/ashlar/metadata.conf");
         machines.run(machine, "! grep -sx java /proc/[0-9]*/comm | grep java");

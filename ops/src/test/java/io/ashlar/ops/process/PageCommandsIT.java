@@ -89,7 +89,8 @@ class PageCommandsIT {
         for (String volume : List.of("data", "log")) {
             cluster.ashlar("volume", "create", volume, "--size", "16MiB");
         }
-        String listed = run(scratch, metadata, block("protect/snapshots.md", "snapshot create", Map.of()));
+        String listed =
+                run(scratch, metadata, block("protect/snapshots.md", "snapshot create", Map.of()));
         assertTrue(listed.contains("log@monday"), listed);
         run(scratch, metadata, block("use/volumes.md", "volume export", Map.of("NAME", "data")));
         assertTrue(Files.size(scratch.resolve("backup.qcow2")) > 0);

@@ -37,8 +37,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows "The cluster has changed since the image" in operate/recovery.md. A metadata peer and a server
- * with two devices run in this process. All cases share one image, which saves their restarts.
+ * Follows "The cluster has changed since the image" in operate/recovery.md. A metadata peer and a
+ * server with two devices run in this process. All cases share one image, which saves their
+ * restarts.
  */
 @Tag("long")
 @Timeout(240)

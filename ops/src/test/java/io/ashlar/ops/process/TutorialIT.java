@@ -118,7 +118,8 @@ class TutorialIT {
         }
         Path written = Path.of("target").resolve(Path.of(name).getFileName());
         Files.writeString(written, updated);
-        assertEquals(List.of(), differences, "if intended: cp ops/" + written + " ops/docs/" + name);
+        assertEquals(
+                List.of(), differences, "if intended: cp ops/" + written + " ops/docs/" + name);
     }
 
     /** Runs a command once, or a query until it prints the expected text or the timeout expires. */
