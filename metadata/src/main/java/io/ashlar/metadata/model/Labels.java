@@ -25,6 +25,9 @@ public final class Labels {
     /** The label that marks a new volume from its creation until its restore is complete. */
     public static final String RESTORING = "ashlar.io/restoring";
 
+    /** The label that names the request that has restored a volume. */
+    public static final String RESTORED_BY = "ashlar.io/restored-by";
+
     private static final Pattern KEY =
             Pattern.compile(
                     "([a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([A-Za-z0-9._-]{0,61}[A-Za-z0-9])?");

@@ -8,7 +8,6 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
-import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
@@ -104,18 +103,6 @@ public final class BackupRestore {
                     }
                     return report;
                 });
-    }
-
-    /** Returns the store that a restore reads. */
-    public static BackupStoreAccess storeOf(RewriteSource source) {
-        if (source.store().isEmpty()) {
-            throw new StorageException(
-                    ErrorCode.NOT_FOUND,
-                    "the location of the backup's store is not recorded: repeat the restore command");
-        }
-        return new BackupStoreAccess(
-                source.store(),
-                Optional.of(source.keyFile()).filter(file -> !file.isEmpty()).map(Path::of));
     }
 
     /** Releases the hold that an attempt at this request has left. */

@@ -1,5 +1,8 @@
 package io.ashlar.ops.action;
 
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.ops.backup.BackupKey;
 import io.ashlar.ops.backup.Backups;
 import java.nio.file.Path;
@@ -23,5 +26,17 @@ public record BackupStoreAccess(String location, Optional<Path> key) {
             secret.ifPresent(used -> used.warnings().forEach(warnings));
             return result;
         }
+    }
+
+    /** Returns the store that a restore reads. */
+    public static BackupStoreAccess of(RewriteSource source) {
+        if (source.store().isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.NOT_FOUND,
+                    "the location of the backup's store is not recorded: repeat the restore command");
+        }
+        return new BackupStoreAccess(
+                source.store(),
+                Optional.of(source.keyFile()).filter(file -> !file.isEmpty()).map(Path::of));
     }
 }

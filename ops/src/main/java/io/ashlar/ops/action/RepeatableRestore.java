@@ -1,15 +1,12 @@
 package io.ashlar.ops.action;
 
 import io.ashlar.common.id.SnapshotName;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -20,7 +17,7 @@ import java.util.UUID;
 public final class RepeatableRestore {
 
     static final String RESTORING = Labels.RESTORING;
-    static final String RESTORED_BY = "ashlar.io/restored-by";
+    static final String RESTORED_BY = Labels.RESTORED_BY;
 
     /**
      * The snapshot also protects what anyone wrote to the new volume before its restore was
@@ -67,7 +64,7 @@ public final class RepeatableRestore {
                             .transfer()
                             .before();
         }
-        markRestored(cluster, name, request.id());
+        VolumeRewrite.markRestored(cluster, name, request.id());
         return kept;
     }
 
@@ -82,7 +79,7 @@ public final class RepeatableRestore {
                         RestoreOptions.Caller.CSI, _ -> policy, Optional.empty(), labels);
         restore.toNewVolume(
                 name, request, minimumBytes, options.withLabel(RESTORING, request.id().toString()));
-        markRestored(cluster, name, request.id());
+        VolumeRewrite.markRestored(cluster, name, request.id());
     }
 
     /** Whether the request with this id has created the volume, and has not completed it. */
@@ -93,17 +90,5 @@ public final class RepeatableRestore {
     /** Whether the request with this id has created the volume and completed it. */
     public static boolean hasRestored(UUID request, VolumeRow volume) {
         return request.toString().equals(volume.labels().get(RESTORED_BY));
-    }
-
-    /** Replaces the label of a new volume whose restore is complete. */
-    static void markRestored(ClusterAccess cluster, String name, UUID id) {
-        if (cluster.findVolume(name)
-                .filter(volume -> volume.labels().containsKey(RESTORING))
-                .isPresent()) {
-            cluster.submit(
-                    new Command.SetLabels(
-                            name, Map.of(RESTORED_BY, id.toString()), Set.of(RESTORING)),
-                    Answer.Volume.class);
-        }
     }
 }

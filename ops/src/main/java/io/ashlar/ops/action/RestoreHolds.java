@@ -98,7 +98,7 @@ final class RestoreHolds {
         String volume = VolumeExports.parseSnapshotName(source.name()).volume();
         FutureTask<List<Hold>> release =
                 new FutureTask<>(() ->
-                        BackupRestore.storeOf(source)
+                        BackupStoreAccess.of(source)
                                 .use(_ -> {}, backups -> backups.release(volume, id)));
         Thread.ofVirtual().name("release-hold").start(release);
         try {

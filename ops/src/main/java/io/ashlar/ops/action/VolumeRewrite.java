@@ -8,6 +8,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Rejections;
+import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.RewriteProgress.Phase;
 import io.ashlar.metadata.model.RewriteProgress.Undo;
 import io.ashlar.metadata.model.RewriteRow;
@@ -22,7 +23,9 @@ import io.ashlar.ops.report.UndoReport;
 import io.ashlar.ops.tool.IfEnded;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -496,8 +499,8 @@ public final class VolumeRewrite {
 
     /** Removes the label with which an API job has marked its new volume as partly restored. */
     private void endPartialRestore(VolumeRow volume, UUID request) {
-        if (volume.labels().containsKey(RepeatableRestore.RESTORING)) {
-            RepeatableRestore.markRestored(cluster, name, request);
+        if (volume.labels().containsKey(Labels.RESTORING)) {
+            markRestored(cluster, name, request);
         }
     }
 
@@ -533,5 +536,17 @@ public final class VolumeRewrite {
 
     private VolumeView view() {
         return cluster.volume(name, id);
+    }
+
+    /** Replaces the label of a new volume whose restore is complete. */
+    public static void markRestored(ClusterAccess cluster, String name, UUID id) {
+        if (cluster.findVolume(name)
+                .filter(volume -> volume.labels().containsKey(Labels.RESTORING))
+                .isPresent()) {
+            cluster.submit(
+                    new Command.SetLabels(
+                            name, Map.of(Labels.RESTORED_BY, id.toString()), Set.of(Labels.RESTORING)),
+                    Answer.Volume.class);
+        }
     }
 }

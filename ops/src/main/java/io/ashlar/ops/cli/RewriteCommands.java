@@ -7,6 +7,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.BackupRestore;
+import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.MetadataRequests;
 import io.ashlar.ops.action.Progress;
 import io.ashlar.ops.action.RestoreOptions;
@@ -88,7 +89,7 @@ final class RewriteCommands {
                                     session,
                                     rewrite,
                                     row,
-                                    BackupRestore.storeOf(row.source()),
+                                    BackupStoreAccess.of(row.source()),
                                     RestoreOptions.Caller.OPERATOR,
                                     force,
                                     progress,

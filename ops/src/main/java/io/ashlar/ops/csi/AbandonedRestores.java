@@ -16,13 +16,13 @@ import java.util.function.Consumer;
  * another Kubernetes cluster may use it.
  */
 final class AbandonedRestores {
-    private final Cluster cluster;
+    private final ClusterCalls cluster;
     private final Kubernetes kubernetes;
     private final Restores restores;
     private final OperationLocks locks;
 
     AbandonedRestores(
-            Cluster cluster, Kubernetes kubernetes, Restores restores, OperationLocks locks) {
+            ClusterCalls cluster, Kubernetes kubernetes, Restores restores, OperationLocks locks) {
         this.cluster = cluster;
         this.kubernetes = kubernetes;
         this.restores = restores;

@@ -42,7 +42,7 @@ final class ClaimMonitor {
 
     private record Labelled(Binding binding, VolumeId volume, boolean movePending) {}
 
-    private final Cluster cluster;
+    private final ClusterCalls cluster;
     private final Kubernetes kubernetes;
     private final AbandonedRestores abandoned;
     private final Optional<BackupStoreAccess> store;
@@ -54,7 +54,7 @@ final class ClaimMonitor {
     private final Map<Warning, Instant> reported = new HashMap<>();
 
     ClaimMonitor(
-            Cluster cluster,
+            ClusterCalls cluster,
             Kubernetes kubernetes,
             Restores restores,
             OperationLocks locks,

@@ -45,7 +45,7 @@ final class Claims {
      */
     record Prepared(Optional<RestoreSource> restoredFrom, Runnable completion) {}
 
-    private final Cluster cluster;
+    private final ClusterCalls cluster;
     private final Optional<Kubernetes> kubernetes;
     private final Optional<BackupStoreAccess> store;
     private final Set<String> allowedRestores;
@@ -53,7 +53,7 @@ final class Claims {
     private final VolumeSchedules schedules;
 
     Claims(
-            Cluster cluster,
+            ClusterCalls cluster,
             Optional<Kubernetes> kubernetes,
             Optional<BackupStoreAccess> store,
             Set<String> allowedRestores,
@@ -137,7 +137,7 @@ final class Claims {
      * volume that the call returns.
      */
     private void requireExisting(String volume, Optional<ClaimName> claim) {
-        if (new ClusterRequests(cluster).findVolume(volume).isEmpty()) {
+        if (cluster.findVolume(volume).isEmpty()) {
             throw new CallFailure(
                     Status.NOT_FOUND,
                     "claim '%s' of volume '%s' no longer exists"
@@ -178,10 +178,9 @@ final class Claims {
      * have left, to which no Kubernetes object refers. Other snapshots stay in use.
      */
     void delete(String volume) {
-        ClusterRequests requests = new ClusterRequests(cluster);
-        Optional<VolumeRow> found = requests.findVolume(volume);
+        Optional<VolumeRow> found = cluster.findVolume(volume);
         if (found.isPresent()
-                && new RecoverableVolumes(requests).settings().undeletePeriod().isPresent()
+                && new RecoverableVolumes(cluster).settings().undeletePeriod().isPresent()
                 && schedules.ownsAllSnapshots(found.get())) {
             // In one step, so that an undelete brings back the schedule and its snapshots.
             Command.DeleteVolume whole =

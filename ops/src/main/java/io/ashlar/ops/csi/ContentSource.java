@@ -37,7 +37,7 @@ final class ContentSource {
     }
 
     /** The source of an existing volume; empty if it was created without one. */
-    static Optional<String> of(Cluster cluster, VolumeRow volume) {
+    static Optional<String> of(ClusterCalls cluster, VolumeRow volume) {
         return Optional.ofNullable(volume.labels().get(LABEL))
                 .or(() ->
                         volume.origin()
@@ -45,7 +45,7 @@ final class ContentSource {
                                 .map(parent -> id(volume.name(), parent)));
     }
 
-    private static Optional<SnapshotName> parent(Cluster cluster, Origin origin) {
+    private static Optional<SnapshotName> parent(ClusterCalls cluster, Origin origin) {
         VolumeView parent =
                 cluster.ask(new Query.ReadVolume(origin.volume()), Answer.Volume.class).view();
         return parent.snapshots().stream()

@@ -19,7 +19,6 @@ import io.ashlar.ops.action.VolumePublication;
 import io.ashlar.ops.attach.Addresses;
 import io.ashlar.ops.attach.Attachment;
 import io.ashlar.ops.attach.ClientMachine;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -34,9 +33,6 @@ import org.slf4j.LoggerFactory;
 @Internal
 public final class CsiCluster implements Cluster {
     private static final Logger LOG = LoggerFactory.getLogger(CsiCluster.class);
-
-    /** About as long as the timeout of the Kubernetes sidecar that makes the call. */
-    static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(20);
 
     private final MetadataClient metadata;
     private final Supplier<Optional<TlsFiles>> tls;
@@ -78,7 +74,7 @@ public final class CsiCluster implements Cluster {
 
     @Override
     public void take(SnapshotName name) {
-        new SnapshotCreation(metadata, SNAPSHOT_TIMEOUT).run(List.of(name));
+        new SnapshotCreation(metadata, Snapshots.TIMEOUT).run(List.of(name));
     }
 
     @Override

@@ -22,11 +22,11 @@ import java.util.TreeSet;
  */
 final class GroupSnapshots {
 
-    private final Cluster cluster;
+    private final ClusterCalls cluster;
     private final Snapshots snapshots;
     private final OperationLocks locks;
 
-    GroupSnapshots(Cluster cluster, Snapshots snapshots, OperationLocks locks) {
+    GroupSnapshots(ClusterCalls cluster, Snapshots snapshots, OperationLocks locks) {
         this.cluster = cluster;
         this.snapshots = snapshots;
         this.locks = locks;
@@ -57,7 +57,7 @@ final class GroupSnapshots {
     private void take(List<SnapshotName> names) {
         cluster.access()
                 .withClient(metadata ->
-                        new SnapshotCreation(metadata, CsiCluster.SNAPSHOT_TIMEOUT).run(names));
+                        new SnapshotCreation(metadata, Snapshots.TIMEOUT).run(names));
     }
 
     private GroupResponse get(OneGroup which) {

@@ -30,9 +30,9 @@ final class Listing {
     /** Prefix of a page token, which continues with the name of the last volume returned. */
     private static final String AFTER = "after:";
 
-    private final Cluster cluster;
+    private final ClusterCalls cluster;
 
-    Listing(Cluster cluster) {
+    Listing(ClusterCalls cluster) {
         this.cluster = cluster;
     }
 

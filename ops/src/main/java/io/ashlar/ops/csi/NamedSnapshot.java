@@ -20,7 +20,7 @@ import java.util.Optional;
 record NamedSnapshot(SnapshotRow row, String volume) {
 
     /** Finds a snapshot, whether it is taken or only planned. */
-    static Optional<NamedSnapshot> find(Cluster cluster, SnapshotName name) {
+    static Optional<NamedSnapshot> find(ClusterCalls cluster, SnapshotName name) {
         return read(cluster, new Query.ShowVolume(name.volume(), /* retained= */ true)).stream()
                 .flatMap(view -> view.namedSnapshots().stream())
                 .filter(row -> row.name().equals(name.snapshot()))
@@ -33,7 +33,7 @@ record NamedSnapshot(SnapshotRow row, String volume) {
      *
      * @throws CallFailure {@code NOT_FOUND} if there is none
      */
-    static NamedSnapshot taken(Cluster cluster, SnapshotName name) {
+    static NamedSnapshot taken(ClusterCalls cluster, SnapshotName name) {
         return find(cluster, name)
                 .filter(found -> found.row().taken())
                 .orElseThrow(() ->
@@ -41,7 +41,7 @@ record NamedSnapshot(SnapshotRow row, String volume) {
     }
 
     /** Finds the snapshots of all volumes that have this name, planned ones included. */
-    static List<NamedSnapshot> named(Cluster cluster, String name) {
+    static List<NamedSnapshot> named(ClusterCalls cluster, String name) {
         return cluster.snapshots().named(name).stream()
                 .flatMap(row ->
                         read(cluster, new Query.ReadVolume(row.volume()))
@@ -51,7 +51,7 @@ record NamedSnapshot(SnapshotRow row, String volume) {
     }
 
     /** Lists the snapshots of one volume, or of all if the name is empty. */
-    static List<NamedSnapshot> ofVolume(Cluster cluster, String volume) {
+    static List<NamedSnapshot> ofVolume(ClusterCalls cluster, String volume) {
         if (!volume.isEmpty()) {
             return read(cluster, new Query.ShowVolume(volume, /* retained= */ true)).stream()
                     .flatMap(view -> view.namedSnapshots().stream())
@@ -69,7 +69,7 @@ record NamedSnapshot(SnapshotRow row, String volume) {
     }
 
     /** Reads a volume; empty if it does not exist. */
-    static Optional<VolumeView> read(Cluster cluster, Query query) {
+    static Optional<VolumeView> read(ClusterCalls cluster, Query query) {
         try {
             return Optional.of(cluster.ask(query, Answer.Volume.class).view());
         } catch (StorageException e) {

@@ -55,7 +55,7 @@ final class Node {
     record Description(String id, long mostVolumes, Supplier<Optional<Topology>> topology) {}
 
     private final Description here;
-    private final Cluster cluster;
+    private final ClusterCalls cluster;
     private final Disks disks;
     private final DeviceReservations reservations;
     private final Trims trims;
@@ -64,7 +64,7 @@ final class Node {
     /** Volumes whose final sync has failed and whose failure was already reported to the caller. */
     private final Set<String> knownLost = ConcurrentHashMap.newKeySet();
 
-    Node(Description here, Cluster cluster, Disks disks, Trims trims) {
+    Node(Description here, ClusterCalls cluster, Disks disks, Trims trims) {
         this.trims = trims;
         this.here = here;
         this.cluster = cluster;

@@ -17,13 +17,13 @@ import java.util.Optional;
 import java.util.UUID;
 
 /** Publishes volumes to one node that attaches with NVMe, and looks up how it reaches them. */
-record NvmePublications(Cluster cluster, String node) {
+record NvmePublications(ClusterCalls cluster, String node) {
 
     /** Publishes a volume to the node, and waits until its coordinator enforces that. */
     NvmeTarget publish(String volume, boolean readOnly, boolean shared) {
         view(volume); // NOT_FOUND for the name of a snapshot, which could be published, too
         NvmeReport report =
-                new VolumePublication(new ClusterRequests(cluster), volume)
+                new VolumePublication(cluster, volume)
                         .publishToHost(node, readOnly, shared, Optional.empty())
                         .target();
         return new NvmeTarget(

@@ -32,10 +32,10 @@ final class Publishing {
     /** Key in the publish context for the NBD export name that the node must use. */
     static final String EXPORT = "export";
 
-    private final Cluster cluster;
+    private final ClusterCalls cluster;
     private final OperationLocks locks;
 
-    Publishing(Cluster cluster, OperationLocks locks) {
+    Publishing(ClusterCalls cluster, OperationLocks locks) {
         this.cluster = cluster;
         this.locks = locks;
     }
@@ -116,6 +116,6 @@ final class Publishing {
     }
 
     private VolumePublication publication(String volume) {
-        return new VolumePublication(new ClusterRequests(cluster), volume);
+        return new VolumePublication(cluster, volume);
     }
 }

@@ -77,7 +77,7 @@ final class Restores implements AutoCloseable {
 
     private record Failure(Request request, String message) {}
 
-    private final Cluster cluster;
+    private final ClusterCalls cluster;
     private final Supplier<WrappedKey> newKey;
     private final Duration callTime;
     private final Map<String, Attempt> attempts = new ConcurrentHashMap<>();
@@ -91,7 +91,7 @@ final class Restores implements AutoCloseable {
     private final ExecutorService copies = pool("restore-");
 
     /** {@code callTime} is how long a call waits for its restore. */
-    Restores(Cluster cluster, Supplier<WrappedKey> newKey, Duration callTime) {
+    Restores(ClusterCalls cluster, Supplier<WrappedKey> newKey, Duration callTime) {
         this.cluster = cluster;
         this.newKey = newKey;
         this.callTime = callTime;
@@ -227,7 +227,7 @@ final class Restores implements AutoCloseable {
     }
 
     private Optional<VolumeRow> find(String volume) {
-        return new ClusterRequests(cluster).findVolume(volume);
+        return cluster.findVolume(volume);
     }
 
     /**

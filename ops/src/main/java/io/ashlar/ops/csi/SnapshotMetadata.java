@@ -28,9 +28,9 @@ final class SnapshotMetadata {
     /** The most ranges in one response, which keeps it far below gRPC's limit of 4 MiB. */
     private static final int MAX_RESULTS = 4096;
 
-    private final Cluster cluster;
+    private final ClusterCalls cluster;
 
-    SnapshotMetadata(Cluster cluster) {
+    SnapshotMetadata(ClusterCalls cluster) {
         this.cluster = cluster;
     }
 

@@ -10,6 +10,7 @@ import io.ashlar.ops.csi.message.ControllerCalls.CreateSnapshot;
 import io.ashlar.ops.csi.message.ControllerCalls.Done;
 import io.ashlar.ops.csi.message.ControllerCalls.ListSnapshots;
 import io.ashlar.ops.csi.message.ControllerCalls.Taken;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -17,13 +18,16 @@ import java.util.stream.Collectors;
 
 /** The Controller calls that create, list and delete snapshots. */
 final class Snapshots {
+    /** About as long as the timeout of the Kubernetes sidecar that makes the call. */
+    public static final Duration TIMEOUT = Duration.ofSeconds(20);
+
 
     private static final int MAX_ID_LENGTH = 128;
 
-    private final Cluster cluster;
+    private final ClusterCalls cluster;
     private final OperationLocks locks;
 
-    Snapshots(Cluster cluster, OperationLocks locks) {
+    Snapshots(ClusterCalls cluster, OperationLocks locks) {
         this.cluster = cluster;
         this.locks = locks;
     }

@@ -13,7 +13,6 @@ import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.model.replication.ReplicationSettings;
 import io.ashlar.metadata.model.replication.ReplicationState;
 import io.ashlar.metadata.model.replication.ReplicationStatus;
-import io.ashlar.ops.action.MetadataRequests;
 import io.ashlar.ops.csi.message.IdentityCalls;
 import io.ashlar.ops.csi.message.IdentityCalls.Nothing;
 import io.ashlar.ops.csi.message.ReplicationCalls.AddonCapabilities;
@@ -49,15 +48,13 @@ final class VolumeReplication {
     /** Less than the three minutes after which the sidecar gives up. */
     private static final Duration PROMOTION_TIMEOUT = Duration.ofSeconds(80);
 
-    private final Cluster cluster;
-    private final MetadataRequests metadata;
+    private final ClusterCalls cluster;
     private final ReplicationGroups groups;
     private final OperationLocks locks;
 
-    VolumeReplication(Cluster cluster, OperationLocks locks) {
+    VolumeReplication(ClusterCalls cluster, OperationLocks locks) {
         this.cluster = cluster;
-        this.metadata = new ClusterRequests(cluster);
-        this.groups = new ReplicationGroups(metadata);
+        this.groups = new ReplicationGroups(cluster);
         this.locks = locks;
     }
 
@@ -127,7 +124,7 @@ final class VolumeReplication {
 
     private Optional<ReplicationGroups.Found> find(String volume) {
         return Optional.ofNullable(
-                        metadata.volume(volume).volume().labels().get(ReplicationRow.LABEL))
+                        cluster.volume(volume).volume().labels().get(ReplicationRow.LABEL))
                 .flatMap(groups::find);
     }
 
@@ -152,7 +149,7 @@ final class VolumeReplication {
                     ReplicationSettings.DEFAULT.with(
                             Optional.ofNullable(parameters.get(INTERVAL)).map(Period::parse),
                             Optional.empty());
-            metadata.submit(
+            cluster.submit(
                     new Command.CreateReplication(
                             volume,
                             UUID.randomUUID(),
@@ -173,7 +170,7 @@ final class VolumeReplication {
                                 && row.name().equals(volume)
                                 && row.volumes().size() == 1)
                 .ifPresent(row ->
-                        metadata.submit(
+                        cluster.submit(
                                 new Command.DeleteReplication(row.name(), false),
                                 Answer.Done.class));
     }

@@ -38,9 +38,9 @@ final class VolumeSchedules {
      */
     private static final String STORE_LABEL = ClaimName.LABEL_PREFIX + "default-store";
 
-    private final Cluster cluster;
+    private final ClusterCalls cluster;
 
-    VolumeSchedules(Cluster cluster) {
+    VolumeSchedules(ClusterCalls cluster) {
         this.cluster = cluster;
     }
 

@@ -49,7 +49,7 @@ final class Volumes {
 
     private static final Range ANY = new Range(0, 0);
 
-    private final Cluster cluster;
+    private final ClusterCalls cluster;
     private final VolumeCreation creation;
     private final Zones zones;
     private final Supplier<MasterKeys> keys;
@@ -57,7 +57,7 @@ final class Volumes {
     private final Claims claims;
 
     Volumes(
-            Cluster cluster,
+            ClusterCalls cluster,
             Zones zones,
             Supplier<MasterKeys> keys,
             OperationLocks locks,
@@ -65,7 +65,7 @@ final class Volumes {
         this.claims = claims;
         this.zones = zones;
         this.cluster = cluster;
-        this.creation = new VolumeCreation(new ClusterRequests(cluster));
+        this.creation = new VolumeCreation(cluster);
         this.keys = keys;
         this.locks = locks;
     }
@@ -237,7 +237,7 @@ final class Volumes {
                             .formatted(from, new ByteSize(row.sizeBytes())));
         }
         if (encrypted
-                && new ClusterRequests(cluster)
+                && cluster
                         .volumeOrRetained(from.volume())
                         .volume()
                         .policy()
@@ -248,7 +248,7 @@ final class Volumes {
         }
         Map<String, String> labels = Map.of(ContentSource.LABEL, ContentSource.id(name, from));
         try {
-            return new VolumeCreation(new ClusterRequests(cluster), labels)
+            return new VolumeCreation(cluster, labels)
                     .createClone(from, name, size, policy);
         } catch (StorageException e) {
             if (e.code() != ErrorCode.WRONG_VERSION) {
@@ -286,7 +286,7 @@ final class Volumes {
 
     /** The leader would refuse only the last step, after snapshots were deleted. */
     private void checkNotProtected(VolumeRow volume) {
-        if (VolumeDeletion.isProtected(new ClusterRequests(cluster), volume.id())) {
+        if (VolumeDeletion.isProtected(cluster, volume.id())) {
             throw new CallFailure(
                     Status.FAILED_PRECONDITION,
                     Rejections.ofProtectedVolume(volume.name()).message());

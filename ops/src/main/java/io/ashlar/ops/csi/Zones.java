@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * @param enabled whether topology is reported to Kubernetes; if it is, Kubernetes provisions
  *     nothing until nodes have reported their zones
  */
-record Zones(Cluster cluster, boolean enabled) {
+record Zones(ClusterCalls cluster, boolean enabled) {
 
     private static final String KEY = "topology." + Identity.DRIVER + "/zone";
 

@@ -4,12 +4,12 @@ import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.HostPaths;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.action.Answers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -56,7 +56,7 @@ public final class VolumeDiagnosis {
             return cluster;
         }
         List<Problem> own =
-                Answers.expect(
+                Rejections.expect(
                                 metadata.ask(new Query.ListScheduleProblems(volume)),
                                 Answer.ScheduleProblems.class)
                         .problems();

@@ -194,7 +194,7 @@ class ClaimsTest {
     }
 
     private VolumeRow volume(String name) {
-        return new ClusterRequests(cluster).volume(name).volume();
+        return cluster.volume(name).volume();
     }
 
     private List<ScheduleRow> snapshotSchedules(VolumeRow volume) {
@@ -459,7 +459,7 @@ class ClaimsTest {
         refusal = ErrorCode.CONFLICT;
         call("DeleteVolume", new OneVolume("pvc-1"));
         assertInstanceOf(Command.RemoveSchedule.class, commands.get(failing));
-        assertEquals(Optional.empty(), new ClusterRequests(cluster).findVolume("pvc-1"));
+        assertEquals(Optional.empty(), cluster.findVolume("pvc-1"));
     }
 
     @ParameterizedTest
@@ -531,7 +531,7 @@ class ClaimsTest {
     }
 
     private boolean exists(String volume) {
-        return new ClusterRequests(cluster).findVolume(volume).isPresent();
+        return cluster.findVolume(volume).isPresent();
     }
 
     @Test

@@ -106,7 +106,7 @@ class NvmePublishingTest {
 
         assertEquals(
                 List.of(),
-                new ClusterRequests(cluster).volume("data").volume().publications().rows());
+                cluster.volume("data").volume().publications().rows());
     }
 
     @Test

@@ -150,7 +150,7 @@ class VolumesTest {
         private boolean labelsAreSupported = true;
 
         VolumeRow row(String volume) {
-            return new ClusterRequests(this).volume(volume).volume();
+            return this.volume(volume).volume();
         }
 
         VolumeRow lease(String volume) {

@@ -1,26 +1,21 @@
 package io.ashlar.metadata.catalog.query;
 
-import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.DrillRule;
-import io.ashlar.metadata.catalog.rules.ReplicationRule;
-import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
-import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Answers queries about restore drills, and lists their problems. Due drills follow from the tables
+ * Answers queries about restore drills. Due drills follow from the tables
  * and the time alone. Runners claim them, so a runner of an earlier release never gets one.
  */
 public final class DrillLists {
@@ -90,45 +85,6 @@ public final class DrillLists {
     /** A start that lies further in the future than the interval came from a wrong clock. */
     private static boolean hasPassed(long interval, long since, long now) {
         return Math.abs(now - since) >= interval;
-    }
-
-    /** Reports a problem for each volume whose drill has failed or is overdue. */
-    static List<Problem> problems(TablesView tables, DrillRow row, long now) {
-        List<Problem> problems = new ArrayList<>();
-
-        if (row.state().failures() > 0
-                || (row.overdue(now)
-                        && !ReplicationRule.pauses(tables, job(tables, row).volumes()))) {
-            JobRow job = job(tables, row);
-            for (VolumeId volume : job.volumes()) {
-                String name = Views.name(tables, volume);
-                problems.add(
-                        new Problem(
-                                Problem.DRILL,
-                                name,
-                                "the restore drill of volume '%s' from %s %s"
-                                        .formatted(
-                                                name,
-                                                job.task().store(),
-                                                describe(row, job, name))));
-            }
-        }
-        return problems;
-    }
-
-    private static String describe(DrillRow row, JobRow job, String volume) {
-        if (row.state().failures() > 0) {
-            return "failed: " + row.failure() + "; " + row.remedy(volume, job.task());
-        }
-        String overdue = "is overdue (every %s): ".formatted(row.every().orElseThrow());
-        if (row.state().running()) {
-            return overdue
-                    + "runner '%s' is still working on it".formatted(row.state().runnerName());
-        }
-        return overdue
-                + (job.state().succeededMillis() == 0
-                        ? "the schedule has not made a backup yet"
-                        : "no runner is free to run it; start a runner, or upgrade those of an earlier release");
     }
 
     private static JobRow job(TablesView tables, DrillRow row) {

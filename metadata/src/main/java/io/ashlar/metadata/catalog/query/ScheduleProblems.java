@@ -13,6 +13,7 @@ import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.model.Assignment;
 import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.JobState;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.SelectedVolume;
@@ -57,7 +58,7 @@ public final class ScheduleProblems {
                             "backups are scheduled, but no runner is alive: start 'ashlar runner'"));
         }
         for (JobRow job : jobs) {
-            for (Problem problem : JobLists.problems(tables, job, now)) {
+            for (Problem problem : problemsOf(tables, job, now)) {
                 SelectorRule.owner(tables, job.id(), job.volumes())
                         .map(owner -> listOf(bySelector, owner))
                         .orElse(problems)
@@ -65,7 +66,7 @@ public final class ScheduleProblems {
             }
         }
         for (DrillRow drill : tables.table(Schema.DRILLS).rows()) {
-            for (Problem problem : DrillLists.problems(tables, drill, now)) {
+            for (Problem problem : problemsOf(tables, drill, now)) {
                 SelectorRule.owner(
                                 tables,
                                 drill.job(),
@@ -93,12 +94,12 @@ public final class ScheduleProblems {
                 .forEach(row -> problems.addAll(problems(tables, row)));
         VolumeSchedules.jobs(tables, volume)
                 .forEach(job -> {
-                    problems.addAll(JobLists.problems(tables, job, leader.nowMillis()));
+                    problems.addAll(problemsOf(tables, job, leader.nowMillis()));
                     tables.table(Schema.DRILLS)
                             .get(job.id())
                             .ifPresent(drill ->
                                     problems.addAll(
-                                            DrillLists.problems(
+                                            problemsOf(
                                                     tables, drill, leader.nowMillis())));
                 });
         problems.removeIf(problem -> !problem.subject().equals(q.volume()));
@@ -205,5 +206,82 @@ public final class ScheduleProblems {
                         String.join(
                                 ", ", volumes.subList(0, Math.min(NAMED_VOLUMES, volumes.size()))),
                         volumes.size() > NAMED_VOLUMES ? ", ..." : "");
+    }
+
+    /** Reports a problem for each volume of a job that has failed or is overdue. */
+    private static List<Problem> problemsOf(TablesView tables, JobRow job, long now) {
+        List<Problem> problems = new ArrayList<>();
+        if ((job.overdue(now) || !job.state().failure().isEmpty())
+                && !ReplicationRule.pauses(tables, job.volumes())) {
+            for (VolumeId volume : job.volumes()) {
+                String name = Views.name(tables, volume);
+                problems.add(
+                        new Problem(
+                                Problem.BACKUP,
+                                name,
+                                "the scheduled backup of volume '%s' to %s %s"
+                                        .formatted(
+                                                name,
+                                                job.task().store(),
+                                                describeProblem(job, now))));
+            }
+        }
+        return problems;
+    }
+
+    private static String describeProblem(JobRow job, long now) {
+        JobState state = job.state();
+        String failed = (state.failures() > 0 ? "failed: " : "is stored, but ") + state.failure();
+        if (!job.overdue(now)) {
+            return failed;
+        }
+        String overdue = "is overdue (every %s)".formatted(job.recurrence().every());
+        if (state.failures() > 0) {
+            return overdue + " and " + failed;
+        }
+        return overdue
+                + (state.running()
+                        ? ": runner '%s' is still working on it".formatted(state.runnerName())
+                        : ": it waits for an idle runner");
+    }
+
+    /** Reports a problem for each volume whose drill has failed or is overdue. */
+    private static List<Problem> problemsOf(TablesView tables, DrillRow row, long now) {
+        List<Problem> problems = new ArrayList<>();
+        if (row.state().failures() == 0 && !row.overdue(now)) {
+ return problems;
+ }
+        JobRow job = tables.jobs().get(row.job()).orElseThrow();
+        if (row.state().failures() > 0
+                || !ReplicationRule.pauses(tables, job.volumes())) {
+            for (VolumeId volume : job.volumes()) {
+                String name = Views.name(tables, volume);
+                problems.add(
+                        new Problem(
+                                Problem.DRILL,
+                                name,
+                                "the restore drill of volume '%s' from %s %s"
+                                        .formatted(
+                                                name,
+                                                job.task().store(),
+                                                describe(row, job, name))));
+            }
+        }
+        return problems;
+    }
+
+    private static String describe(DrillRow row, JobRow job, String volume) {
+        if (row.state().failures() > 0) {
+            return "failed: " + row.failure() + "; " + row.remedy(volume, job.task());
+        }
+        String overdue = "is overdue (every %s): ".formatted(row.every().orElseThrow());
+        if (row.state().running()) {
+            return overdue
+                    + "runner '%s' is still working on it".formatted(row.state().runnerName());
+        }
+        return overdue
+                + (job.state().succeededMillis() == 0
+                        ? "the schedule has not made a backup yet"
+                        : "no runner is free to run it; start a runner, or upgrade those of an earlier release");
     }
 }
