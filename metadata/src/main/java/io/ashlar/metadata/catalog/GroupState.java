@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.Usage;
@@ -67,7 +68,8 @@ public record GroupState(
         peers = List.copyOf(peers);
     }
 
-    LeaderView view() {
+    @Internal
+    public LeaderView view() {
         return observed.view(peers, clockMillis);
     }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.catalog.rules.LeaderView;
@@ -65,7 +66,8 @@ public record Observed(
      * Returns these observations as a view without the list of metadata peers, for checks that do
      * not need that list.
      */
-    LeaderView view() {
+    @Internal
+    public LeaderView view() {
         return view(List.of(), nowMillis);
     }
 

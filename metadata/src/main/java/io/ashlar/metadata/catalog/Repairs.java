@@ -22,7 +22,7 @@ import java.util.function.Function;
 
 /**
  * Replaces the mirrors on a draining server, and on a server or device that has been down for
- * longer than the grace period. It also completes or cancels the moves that the {@link Balancer} or
+ * longer than the grace period. It also completes or cancels the moves that the {@code Balancer} or
  * an operator has started. This class finds the extents to examine, and {@link ExtentRepair}
  * decides for each.
  *

@@ -79,7 +79,7 @@ public final class Schedules {
     /**
      * Returns the commands to propose now.
      *
-     * @param reports ignored, because {@link SpaceRelief} decides what is deleted for space
+     * @param reports ignored, because {@code SpaceRelief} decides what is deleted for space
      * @param now the time in ms since 1970, which decides which schedules are due
      * @param nanos a monotonic time, which measures timeouts
      */

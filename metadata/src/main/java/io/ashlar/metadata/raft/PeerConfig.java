@@ -2,7 +2,7 @@ package io.ashlar.metadata.raft;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.TlsFiles;
-import io.ashlar.metadata.catalog.SlowDevices;
+import io.ashlar.metadata.catalog.periodic.SlowDevices;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;

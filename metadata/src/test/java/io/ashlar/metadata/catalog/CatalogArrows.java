@@ -10,7 +10,7 @@ public final class CatalogArrows {
     private CatalogArrows() {}
 
     @ArchTest
-    static final ArchRule subpackagesDependOnlyOnRules =
+    static final ArchRule subpackagesDependOnlyDownwards =
             layeredArchitecture()
                     .consideringOnlyDependenciesInLayers()
                     .layer("root")
@@ -29,18 +29,26 @@ public final class CatalogArrows {
                     .definedBy("..catalog.space")
                     .layer("rules")
                     .definedBy("..catalog.rules")
+                    .layer("history")
+                    .definedBy("..catalog.history")
+                    .layer("periodic")
+                    .definedBy("..catalog.periodic")
                     .whereLayer("root")
+                    .mayOnlyBeAccessedByLayers("periodic")
+                    .whereLayer("history")
+                    .mayOnlyBeAccessedByLayers("root")
+                    .whereLayer("periodic")
                     .mayNotBeAccessedByAnyLayer()
                     .whereLayer("balance")
-                    .mayOnlyBeAccessedByLayers("root", "plan")
+                    .mayOnlyBeAccessedByLayers("periodic", "root", "plan")
                     .whereLayer("space")
-                    .mayOnlyBeAccessedByLayers("root", "plan", "query")
+                    .mayOnlyBeAccessedByLayers("periodic", "root", "plan", "query")
                     .whereLayer("apply")
                     .mayOnlyBeAccessedByLayers("root")
                     .whereLayer("plan")
                     .mayOnlyBeAccessedByLayers("root")
                     .whereLayer("health")
-                    .mayOnlyBeAccessedByLayers("root", "query")
+                    .mayOnlyBeAccessedByLayers("periodic", "root", "query")
                     .whereLayer("query")
                     .mayOnlyBeAccessedByLayers("root");
 }

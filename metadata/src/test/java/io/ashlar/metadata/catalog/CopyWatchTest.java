@@ -16,6 +16,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.periodic.CopyWatch;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ServerLoad;

@@ -5,6 +5,12 @@ import static io.ashlar.metadata.catalog.Cluster.server;
 
 import io.ashlar.common.config.Period;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.periodic.Balancer;
+import io.ashlar.metadata.catalog.periodic.DeletedVolumeExpiry;
+import io.ashlar.metadata.catalog.periodic.MaintenanceExpiry;
+import io.ashlar.metadata.catalog.periodic.SelectorSync;
+import io.ashlar.metadata.catalog.periodic.SlowDevices;
+import io.ashlar.metadata.catalog.periodic.SpaceRelief;
 import io.ashlar.metadata.catalog.space.SpaceOrder;
 import io.ashlar.metadata.model.MaintenanceWindow;
 import io.ashlar.metadata.model.Recurrence;

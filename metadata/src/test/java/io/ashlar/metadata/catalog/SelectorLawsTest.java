@@ -8,6 +8,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.Seeds;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.periodic.SelectorSync;
 import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;

@@ -7,6 +7,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.periodic.SpaceRelief;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.ServerLoad;

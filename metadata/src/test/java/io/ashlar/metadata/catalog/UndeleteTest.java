@@ -13,6 +13,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.api.SnapshotPages;
+import io.ashlar.metadata.catalog.periodic.DeletedVolumeExpiry;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.DeletedVolume;

@@ -6,12 +6,15 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.ops.cluster.Answers;
+import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.Optional;
 import java.util.function.Function;
 
 /**
  * Gives an operation that copies volume data, such as a backup, access to both the metadata group
- * and the storage servers.
+ * and the storage servers. It must stay in this package, because a frozen method of the CSI driver
+ * returns it.
  */
 public interface ClusterAccess extends MetadataRequests {
 

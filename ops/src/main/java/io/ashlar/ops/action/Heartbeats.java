@@ -3,6 +3,7 @@ package io.ashlar.ops.action;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.Liveness;
+import io.ashlar.ops.cluster.MetadataRequests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Shows the metadata group that this process still runs, from a thread of its own. A heartbeat that
  * fails is not repeated.
  */
-final class Heartbeats implements AutoCloseable {
+public final class Heartbeats implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Heartbeats.class);
 
@@ -30,7 +31,7 @@ final class Heartbeats implements AutoCloseable {
 
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    Heartbeats(ClusterAccess cluster, Consumer<MetadataRequests> send) {
+    public Heartbeats(ClusterAccess cluster, Consumer<MetadataRequests> send) {
         Thread.startVirtualThread(() -> {
             while (pause()) {
                 try {
@@ -61,7 +62,7 @@ final class Heartbeats implements AutoCloseable {
     }
 
     /** The name of this process in lists of rewrites and holds. */
-    static String owner() {
+    public static String owner() {
         String host;
         try {
             host = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
@@ -75,7 +76,7 @@ final class Heartbeats implements AutoCloseable {
      * Repeats a request while it is refused because of a process that may have been killed just
      * now.
      */
-    static <T> T outwait(Supplier<T> request) {
+    public static <T> T outwait(Supplier<T> request) {
         long startNanos = System.nanoTime();
         while (true) {
             try {

@@ -7,7 +7,7 @@ import io.ashlar.common.error.StorageException;
  * Builds the error for an operation that failed halfway. The message gives the cause and describes
  * the state that the operation left behind.
  */
-final class PartialFailure {
+public final class PartialFailure {
 
     private PartialFailure() {}
 
@@ -18,19 +18,19 @@ final class PartialFailure {
      *     consequences
      * @param leftover a description of the remaining state and the remedy
      */
-    static StorageException failure(Throwable failure, String leftover) {
+    public static StorageException failure(Throwable failure, String leftover) {
         return new StorageException(of(failure).code(), reason(failure) + "; " + leftover, failure);
     }
 
     /** Returns a failure of any type as the error to report. */
-    static StorageException of(Throwable failure) {
+    public static StorageException of(Throwable failure) {
         return failure instanceof StorageException known
                 ? known
                 : new StorageException(ErrorCode.IO, reason(failure), failure);
     }
 
     /** Describes a failure of any type. */
-    static String reason(Throwable failure) {
+    public static String reason(Throwable failure) {
         if (failure instanceof StorageException) {
             return String.valueOf(failure.getMessage());
         }

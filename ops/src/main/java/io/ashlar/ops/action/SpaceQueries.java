@@ -9,6 +9,7 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeUsage;
+import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.SpaceReport;
 import io.ashlar.ops.report.VolumeSpaceReport;

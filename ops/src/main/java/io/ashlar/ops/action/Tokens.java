@@ -12,6 +12,7 @@ import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.ops.cluster.Answers;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;

@@ -15,6 +15,7 @@ import io.ashlar.ops.attach.Addresses;
 import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.attach.BulkExport;
 import io.ashlar.ops.backup.SnapshotSource;
+import io.ashlar.ops.cluster.Answers;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -88,7 +89,7 @@ public final class VolumeExports {
     }
 
     /** Whether any block of a volume is allocated and not known to be zeros. */
-    boolean hasData(String volume) {
+    public boolean hasData(String volume) {
         VolumeView view = cluster.volume(volume);
         return SnapshotSource.hasData(export(view, volume, _ -> true));
     }
@@ -115,7 +116,7 @@ public final class VolumeExports {
                 Addresses.of(view, servers), name, cluster.tls(), confirm, BulkExport.PATIENCE);
     }
 
-    static SnapshotRow taken(VolumeView view, SnapshotName name) {
+    public static SnapshotRow taken(VolumeView view, SnapshotName name) {
         return view.namedSnapshots().stream()
                 .filter(row -> row.name().equals(name.snapshot()) && row.taken())
                 .findFirst()

@@ -2,8 +2,8 @@ package io.ashlar.ops.cli;
 
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.ops.action.Answers;
 import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.report.BalanceReport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

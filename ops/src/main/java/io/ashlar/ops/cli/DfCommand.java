@@ -1,8 +1,8 @@
 package io.ashlar.ops.cli;
 
 import io.ashlar.metadata.api.Query;
-import io.ashlar.ops.action.PoolCapacity;
 import io.ashlar.ops.action.SpaceQueries;
+import io.ashlar.ops.action.server.PoolCapacity;
 import io.ashlar.ops.cli.session.OutputFormat;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.report.Report;

@@ -1,7 +1,7 @@
 package io.ashlar.ops.cli;
 
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.ops.action.Precondition;
+import io.ashlar.ops.cluster.Precondition;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;

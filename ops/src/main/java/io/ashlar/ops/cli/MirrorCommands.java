@@ -1,8 +1,8 @@
 package io.ashlar.ops.cli;
 
-import io.ashlar.ops.action.MetadataRequests;
-import io.ashlar.ops.action.MirrorMoves;
+import io.ashlar.ops.action.server.MirrorMoves;
 import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.report.MoveReport;
 import java.util.Optional;
 import picocli.CommandLine.Command;

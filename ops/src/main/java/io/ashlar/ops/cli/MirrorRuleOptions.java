@@ -1,7 +1,7 @@
 package io.ashlar.ops.cli;
 
 import io.ashlar.metadata.model.VolumePolicy;
-import io.ashlar.ops.action.PolicyChange;
+import io.ashlar.ops.action.volume.PolicyChange;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 

@@ -1,6 +1,6 @@
 package io.ashlar.ops.cli;
 
-import io.ashlar.ops.action.OverwritePolicy;
+import io.ashlar.ops.action.rewrite.OverwritePolicy;
 import picocli.CommandLine.Option;
 
 /** The options that turn off the safeguards of a command that overwrites a volume. */

@@ -3,7 +3,7 @@ package io.ashlar.ops.cli;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.ops.action.Arguments;
-import io.ashlar.ops.action.PolicyChange;
+import io.ashlar.ops.action.volume.PolicyChange;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -2,7 +2,7 @@ package io.ashlar.ops.cli;
 
 import io.ashlar.common.id.ServerId;
 import io.ashlar.ops.action.Arguments;
-import io.ashlar.ops.action.SiteResume;
+import io.ashlar.ops.action.server.SiteResume;
 import io.ashlar.ops.cli.session.Confirmation;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.report.ResumeReport;

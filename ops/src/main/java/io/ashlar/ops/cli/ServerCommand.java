@@ -20,7 +20,7 @@ import io.ashlar.metadata.api.Command.DrainServer;
 import io.ashlar.metadata.api.Query.ListServers;
 import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.Problem;
-import io.ashlar.ops.action.ServerRetirement;
+import io.ashlar.ops.action.server.ServerRetirement;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.daemon.CertificateReporter;
 import io.ashlar.ops.daemon.DeviceOption;

@@ -11,7 +11,7 @@ import io.ashlar.metadata.api.Command.SwitchBalancer;
 import io.ashlar.metadata.api.Query.ShowStatus;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DeletionSettings;
-import io.ashlar.ops.action.RecoverableVolumes;
+import io.ashlar.ops.action.volume.RecoverableVolumes;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.explain.BalanceSummary;
 import io.ashlar.ops.report.DoneReport;

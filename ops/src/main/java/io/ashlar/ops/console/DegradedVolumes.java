@@ -5,7 +5,7 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.explain.Overview;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -4,7 +4,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.BackupRow;
-import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.report.VolumeListReport;
 import io.ashlar.ops.report.VolumesReport;
 import java.util.List;

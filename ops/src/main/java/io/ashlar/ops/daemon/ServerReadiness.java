@@ -12,7 +12,7 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.cluster.Answers;
 import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.Optional;

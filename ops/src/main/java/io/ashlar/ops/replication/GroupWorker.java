@@ -15,7 +15,7 @@ import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.model.replication.ReplicationState;
 import io.ashlar.metadata.model.replication.ReplicationStatus;
 import io.ashlar.metadata.model.replication.ReplicationView;
-import io.ashlar.ops.action.MetadataRequests;
+import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

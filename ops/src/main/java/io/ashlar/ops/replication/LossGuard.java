@@ -10,7 +10,7 @@ import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.replication.PointMarks;
 import io.ashlar.metadata.model.replication.ReplicationPoint;
 import io.ashlar.metadata.model.replication.ReplicationRow;
-import io.ashlar.ops.action.MetadataRequests;
+import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;

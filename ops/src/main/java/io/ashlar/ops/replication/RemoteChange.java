@@ -12,7 +12,7 @@ import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.metadata.model.replication.RemoteSettings;
 import io.ashlar.metadata.model.replication.ReplicationSettings;
 import io.ashlar.ops.action.Arguments;
-import io.ashlar.ops.action.MetadataRequests;
+import io.ashlar.ops.cluster.MetadataRequests;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;

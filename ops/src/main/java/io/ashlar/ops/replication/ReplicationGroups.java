@@ -15,7 +15,7 @@ import io.ashlar.metadata.model.replication.PointMarks;
 import io.ashlar.metadata.model.replication.ReplicationPoint;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.model.replication.ReplicationView;
-import io.ashlar.ops.action.MetadataRequests;
+import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.report.ReplicationReport;
 import java.util.ArrayList;
 import java.util.List;

@@ -16,7 +16,7 @@ import io.ashlar.metadata.model.replication.ReplicationState;
 import io.ashlar.metadata.model.replication.ReplicationView;
 import io.ashlar.metadata.model.replication.settings.GroupSettings;
 import io.ashlar.ops.action.ClusterAccess;
-import io.ashlar.ops.action.MetadataRequests;
+import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;

@@ -20,7 +20,7 @@ import io.ashlar.metadata.model.replication.settings.GroupSettings;
 import io.ashlar.metadata.model.replication.settings.MemberSchedule;
 import io.ashlar.metadata.model.replication.settings.MemberSettings;
 import io.ashlar.ops.action.Arguments;
-import io.ashlar.ops.action.MetadataRequests;
+import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.DrillRun;
 import io.ashlar.metadata.model.JobRow;
-import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.cluster.Answers;
 import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;

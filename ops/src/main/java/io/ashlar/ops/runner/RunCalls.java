@@ -7,7 +7,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.cluster.Answers;
 import java.time.Duration;
 import java.util.function.Function;
 

@@ -7,7 +7,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.RunnerRow;
-import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.cluster.Answers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

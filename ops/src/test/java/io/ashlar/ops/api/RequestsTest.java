@@ -13,7 +13,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Chronicle;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
-import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.cluster.Answers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -11,7 +11,7 @@ import io.ashlar.metadata.model.Liveness;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
-import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.cluster.Answers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;

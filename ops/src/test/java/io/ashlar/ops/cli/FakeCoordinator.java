@@ -15,7 +15,7 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.cluster.Answers;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -21,14 +21,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class FakeApiServer implements AutoCloseable {
 
     /** The time at which each PersistentVolume entered its phase. */
-    static final String PHASE_TIME = "2026-01-01T00:00:00Z";
+    public static final String PHASE_TIME = "2026-01-01T00:00:00Z";
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    final List<JsonNode> events = new CopyOnWriteArrayList<>();
+    public final List<JsonNode> events = new CopyOnWriteArrayList<>();
 
     /** Unless it is 0, every request gets this status and no body, as from a proxy. */
-    volatile int forcedStatus;
+    public volatile int forcedStatus;
 
     private final Map<String, Object> claims = new ConcurrentHashMap<>();
     private final List<Object> volumes = new CopyOnWriteArrayList<>();
@@ -78,7 +78,7 @@ public final class FakeApiServer implements AutoCloseable {
     }
 
     /** Makes {@code shop/db} a claim that an object of this kind owns. */
-    void ownedClaim(String uid, String kind, Map<String, String> annotations) {
+    public void ownedClaim(String uid, String kind, Map<String, String> annotations) {
         claims.put(
                 path("shop", "db"),
                 Map.of(
@@ -103,7 +103,7 @@ public final class FakeApiServer implements AutoCloseable {
     /**
      * Adds a retained PersistentVolume for the claim {@code shop/CLAIM}, in the class {@code old}.
      */
-    void volume(String driver, String handle, String phase, String claim) {
+    public void volume(String driver, String handle, String phase, String claim) {
         Map<String, Object> spec =
                 Map.of(
                         "storageClassName",

@@ -19,6 +19,12 @@ import io.ashlar.ops.csi.message.ControllerCalls.Publish;
 import io.ashlar.ops.csi.message.ControllerCalls.Published;
 import io.ashlar.ops.csi.message.ControllerCalls.Unpublish;
 import io.ashlar.ops.csi.message.Messages;
+import io.ashlar.ops.csi.node.NvmeNotes;
+import io.ashlar.ops.csi.publish.NvmePublications;
+import io.ashlar.ops.csi.publish.NvmeTarget;
+import io.ashlar.ops.csi.publish.Publishing;
+import io.ashlar.ops.csi.service.Methods;
+import io.ashlar.ops.csi.service.OperationLocks;
 import io.ashlar.ops.runner.TestCatalog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -104,9 +110,7 @@ class NvmePublishingTest {
                 "csi.v1.Controller/ControllerUnpublishVolume",
                 Messages.encode(new Unpublish("data", Driver.nodeId("worker-1"))));
 
-        assertEquals(
-                List.of(),
-                cluster.volume("data").volume().publications().rows());
+        assertEquals(List.of(), cluster.volume("data").volume().publications().rows());
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.ashlar.ops.process;
 
 import static io.ashlar.ops.process.FilledCluster.LIMIT;
 
-import io.ashlar.ops.action.MetadataRequests;
+import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.replication.ReplicationGroups;
 import java.io.IOException;
 import java.nio.file.Files;

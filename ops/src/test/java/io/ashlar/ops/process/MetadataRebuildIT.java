@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.metadata.model.VolumeCompression;
-import io.ashlar.ops.action.MetadataRequests;
+import io.ashlar.ops.cluster.MetadataRequests;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,9 +3,9 @@ package io.ashlar.ops.process;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.metadata.model.SnapshotRow;
-import io.ashlar.ops.action.MetadataRequests;
 import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.attach.BulkExport;
+import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;

@@ -22,7 +22,7 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.raft.RaftMetadataClient;
-import io.ashlar.ops.action.VolumeHandover;
+import io.ashlar.ops.action.volume.VolumeHandover;
 import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.nvmeclient.AnaState;
 import io.ashlar.ops.nvmeclient.CommandException;

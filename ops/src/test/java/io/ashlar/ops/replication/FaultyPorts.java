@@ -9,7 +9,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.replication.PeerCall;
 import io.ashlar.metadata.model.replication.PointTransfer;
 import io.ashlar.metadata.model.replication.settings.GroupSettings;
-import io.ashlar.ops.action.MetadataRequests;
+import io.ashlar.ops.cluster.MetadataRequests;
 import java.io.Writer;
 import java.util.List;
 import java.util.Optional;

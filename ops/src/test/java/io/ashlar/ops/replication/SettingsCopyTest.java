@@ -21,7 +21,7 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.replication.ReplicationSettings;
 import io.ashlar.metadata.model.replication.RoleChange;
 import io.ashlar.metadata.model.replication.settings.MemberSettings;
-import io.ashlar.ops.action.DiskIdentities;
+import io.ashlar.ops.action.volume.DiskIdentities;
 import io.ashlar.ops.report.Warning;
 import java.time.Duration;
 import java.util.List;

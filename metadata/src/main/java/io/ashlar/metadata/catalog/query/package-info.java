@@ -1,6 +1,5 @@
 /**
- * Builds the answers to queries: lists of volumes, mirrors, snapshots and jobs, and the problems of
- * servers and schedules that {@code ashlar status} shows.
+ * Builds the answers to queries: lists of volumes, mirrors, snapshots and jobs.
  *
  * <p>Nothing here writes to the tables.
  */

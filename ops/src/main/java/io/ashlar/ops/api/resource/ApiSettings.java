@@ -3,7 +3,7 @@ package io.ashlar.ops.api.resource;
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.ops.action.VolumeCreation;
+import io.ashlar.ops.action.volume.VolumeCreation;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;

@@ -11,7 +11,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.RecoverableVolume;
 import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.ops.action.RecoverableVolumes;
+import io.ashlar.ops.action.volume.RecoverableVolumes;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Page;
 import io.ashlar.ops.api.route.Paging;

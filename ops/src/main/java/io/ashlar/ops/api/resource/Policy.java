@@ -3,7 +3,7 @@ package io.ashlar.ops.api.resource;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.VolumePolicy;
-import io.ashlar.ops.action.PolicyChange;
+import io.ashlar.ops.action.volume.PolicyChange;
 import java.util.Optional;
 
 /**

@@ -9,7 +9,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.HostPaths;
 import io.ashlar.metadata.model.Publications;
-import io.ashlar.ops.action.VolumePublication;
+import io.ashlar.ops.action.volume.VolumePublication;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Parameter;
 import io.ashlar.ops.api.route.Route;

@@ -11,7 +11,7 @@ import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SelectorRow;
 import io.ashlar.metadata.model.SelectorStatus;
-import io.ashlar.ops.action.ScheduleSelectors;
+import io.ashlar.ops.action.schedule.ScheduleSelectors;
 import io.ashlar.ops.api.route.Access;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Located;

@@ -3,9 +3,9 @@ package io.ashlar.ops.api.resource;
 import static io.ashlar.ops.api.route.Access.READ;
 
 import io.ashlar.metadata.api.Query;
-import io.ashlar.ops.action.PolicyChange;
-import io.ashlar.ops.action.PoolCapacity;
 import io.ashlar.ops.action.SpaceQueries;
+import io.ashlar.ops.action.server.PoolCapacity;
+import io.ashlar.ops.action.volume.PolicyChange;
 import io.ashlar.ops.api.route.Access;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Parameter;

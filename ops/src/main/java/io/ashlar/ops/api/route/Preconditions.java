@@ -1,10 +1,10 @@
 package io.ashlar.ops.api.route;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.ops.action.MetadataRequests;
-import io.ashlar.ops.action.Precondition;
 import io.ashlar.ops.api.http.HttpRefusal;
 import io.ashlar.ops.api.http.Request;
+import io.ashlar.ops.cluster.MetadataRequests;
+import io.ashlar.ops.cluster.Precondition;
 import java.util.Optional;
 import java.util.stream.Stream;
 

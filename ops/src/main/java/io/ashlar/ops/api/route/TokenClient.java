@@ -11,7 +11,7 @@ import io.ashlar.metadata.model.OperationAttempt;
 import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.ops.action.ClusterAccess;
-import io.ashlar.ops.action.Precondition;
+import io.ashlar.ops.cluster.Precondition;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;

@@ -1,0 +1,89 @@
+package io.ashlar.metadata.catalog.health;
+
+import io.ashlar.common.config.CertificateExpiry;
+import io.ashlar.metadata.catalog.rules.CertificateRule;
+import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.model.CertificateRow;
+import io.ashlar.metadata.model.DaemonName;
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.table.Schema;
+import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Describes the certificates that daemons use, and that expire soon or have expired. */
+final class CertificateProblems {
+
+    /** The most daemons that are named for one CA certificate. */
+    private static final int MAX_NAMED = 5;
+
+    private CertificateProblems() {}
+
+    /** Returns a problem for each daemon's own certificate, and one for each CA certificate. */
+    static List<Problem> find(TablesView tables, LeaderView leader) {
+        long now = leader.clockMillis();
+        List<Problem> problems = new ArrayList<>();
+        Map<CertificateExpiry, List<DaemonName>> authorities = new LinkedHashMap<>();
+        for (CertificateRow row : tables.table(Schema.CERTIFICATES).rows()) {
+            if (!CertificateRule.applies(tables, leader, row)) {
+                continue;
+            }
+            for (CertificateExpiry one : row.certificates()) {
+                if (one.authority()) {
+                    authorities.computeIfAbsent(one, _ -> new ArrayList<>()).add(row.daemon());
+                } else {
+                    problems.add(own(row.daemon(), one, now));
+                }
+            }
+        }
+        authorities.forEach((one, daemons) -> problems.add(authority(one, daemons, now)));
+        return problems;
+    }
+
+    private static Problem own(DaemonName daemon, CertificateExpiry one, long now) {
+        boolean expired = one.atMillis() < now;
+        return new Problem(
+                kind(one, now),
+                daemon.kind() == DaemonName.Kind.SERVER
+                        ? daemon.name()
+                        : daemon.unit() + ":" + daemon.name(),
+                "the certificate %s of %s %s%s: replace it and its key, then send the daemon SIGHUP, or run 'systemctl reload-or-restart %s' on its machine"
+                        .formatted(
+                                one.file(),
+                                daemon,
+                                when(one, now),
+                                expired ? ", so new connections fail" : "",
+                                daemon.unit()));
+    }
+
+    private static Problem authority(CertificateExpiry one, List<DaemonName> daemons, long now) {
+        String named =
+                daemons.stream()
+                        .limit(MAX_NAMED)
+                        .map(DaemonName::toString)
+                        .collect(Collectors.joining(", "));
+        return new Problem(
+                kind(one, now),
+                one.file(),
+                "the CA certificate in %s %s: replace it, then send SIGHUP to each daemon that still uses it (%s%s)"
+                        .formatted(
+                                one.file(),
+                                when(one, now),
+                                named,
+                                daemons.size() > MAX_NAMED
+                                        ? " and " + (daemons.size() - MAX_NAMED) + " more"
+                                        : ""));
+    }
+
+    private static String kind(CertificateExpiry one, long now) {
+        return one.atMillis() < now ? Problem.CERTIFICATE_EXPIRED : Problem.CERTIFICATE_EXPIRING;
+    }
+
+    private static String when(CertificateExpiry one, long now) {
+        return (one.atMillis() < now ? "expired at " : "expires at ")
+                + Problems.utc(one.atMillis());
+    }
+}

@@ -1,0 +1,30 @@
+package io.ashlar.metadata.catalog.health;
+
+import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.List;
+
+/** Describes the rewrites that wait for an operator. */
+final class InterruptedRewrites {
+
+    private InterruptedRewrites() {}
+
+    /** Finds none until a new leader has read its clock. */
+    static List<Problem> find(TablesView tables, LeaderView leader) {
+        return tables.rewrites().rows().stream()
+                .filter(row -> leader.nowMillis() != 0 && !row.running(leader.nowMillis()))
+                .map(row -> describe(Views.name(tables, row.volume()), row))
+                .toList();
+    }
+
+    private static Problem describe(String volume, RewriteRow row) {
+        return new Problem(
+                Problem.REWRITE_INTERRUPTED,
+                volume,
+                "volume '%s' cannot be used, because its %s was interrupted: run 'ashlar rewrite finish %s' or 'ashlar rewrite undo %s'"
+                        .formatted(volume, row.source().description(), volume, volume));
+    }
+}

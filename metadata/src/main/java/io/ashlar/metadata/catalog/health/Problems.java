@@ -1,0 +1,312 @@
+package io.ashlar.metadata.catalog.health;
+
+import io.ashlar.common.config.ShellWord;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.catalog.rules.Availability;
+import io.ashlar.metadata.catalog.rules.CopyTargets;
+import io.ashlar.metadata.catalog.rules.CopyTargets.Choice;
+import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.Placement;
+import io.ashlar.metadata.catalog.rules.SpaceRule;
+import io.ashlar.metadata.catalog.rules.VolumeNames;
+import io.ashlar.metadata.model.DeviceMirror;
+import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.DrillVolume;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.VolumeExtent;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.TablesView;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Finds and describes the conditions that need an operator's attention. */
+public final class Problems {
+
+    /** The maximum number of volumes with an unreadable block to describe. */
+    private static final int MAX_LISTED_VOLUMES = 10;
+
+    /**
+     * The maximum number of mirrors to check on a draining server. Later checks reach the others as
+     * these move away.
+     */
+    private static final int MAX_CHECKED_MIRRORS = 256;
+
+    private final TablesView tables;
+    private final LeaderView leader;
+    private final Availability availability;
+
+    public Problems(TablesView tables, LeaderView leader) {
+        this.tables = tables;
+        this.leader = leader;
+        this.availability = new Availability(tables, leader.cutOff());
+    }
+
+    /** Describes servers that are unreachable, or that cannot be drained. */
+    private List<Problem> ofServers() {
+        List<Problem> problems = new ArrayList<>();
+        Set<ServerId> named = new HashSet<>(leader.cutOff());
+        for (ServerReport report : leader.reports().values()) {
+            report.unreached().forEach(u -> named.add(u.server()));
+        }
+        for (ServerRow server : tables.servers().rows()) {
+            if (named.contains(server.id()) && !server.inMaintenance()) {
+                unreached(server).ifPresent(problems::add);
+            }
+            maintenance(server).ifPresent(problems::add);
+            if (server.draining()) {
+                stuck(server).ifPresent(problems::add);
+            }
+        }
+        return problems;
+    }
+
+    static String utc(long millis) {
+        LocalDateTime time = LocalDateTime.ofEpochSecond(millis / 1000, 0, ZoneOffset.UTC);
+        return DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(time) + "Z";
+    }
+
+    private static Optional<Problem> maintenance(ServerRow server) {
+        String exit = "'ashlar server maintenance exit " + server.id() + "'";
+        return server.maintenance()
+                .map(window -> {
+                    String until = utc(window.untilMillis());
+                    return window.expired()
+                            ? new Problem(
+                                    Problem.MAINTENANCE_EXPIRED,
+                                    server.id().name(),
+                                    "the maintenance mode of server '%s' expired at %s, so repair is no longer delayed: run %s, or enter it again"
+                                            .formatted(server.id(), until, exit))
+                            : new Problem(
+                                    Problem.MAINTENANCE,
+                                    server.id().name(),
+                                    "server '%s' is in maintenance mode until %s: when the work is done, run %s"
+                                            .formatted(server.id(), until, exit));
+                });
+    }
+
+    /**
+     * Describes the problems of servers, blocked copies, and scheduled snapshots and backups that
+     * failed or are overdue.
+     */
+    public List<Problem> ofServersAndSchedules() {
+        List<Problem> problems = ofServers();
+        tables.devices().rows().stream()
+                .filter(device -> device.slow() && !availability.missing().contains(device.id()))
+                .map(Problems::slow)
+                .forEach(problems::add);
+        leader.reports().values().stream()
+                .flatMap(report -> report.load().unreadable().stream())
+                .flatMap(range ->
+                        tables
+                                .volumes()
+                                .get(range.volume())
+                                .map(volume -> range.problem(VolumeNames.of(tables, volume)))
+                                .stream())
+                .sorted(Comparator.comparing(Problem::subject))
+                .limit(MAX_LISTED_VOLUMES)
+                .forEach(problems::add);
+        problems.addAll(SpaceWaits.find(tables, leader, availability));
+        problems.addAll(StalledCopies.find(tables, leader));
+        problems.addAll(InterruptedRewrites.find(tables, leader));
+        problems.addAll(ScheduleProblems.find(tables, leader.nowMillis()));
+
+        Health health = new Health(tables, leader, Set.of());
+        problems.addAll(LostBlockProblems.find(health));
+        problems.addAll(ReplicationProblems.find(health));
+        problems.addAll(CertificateProblems.find(tables, leader));
+        problems.addAll(TokenExpiry.find(tables, leader.clockMillis()));
+        problems.addAll(FillingDevices.find(tables, leader));
+        problems.addAll(SpareCapacity.find(tables, leader));
+        problems.addAll(new HostHealth(tables, leader).problems());
+        problems.removeIf(problem -> DrillVolume.isName(problem.subject()));
+        return problems;
+    }
+
+    private static Problem slow(DeviceRow device) {
+        return new Problem(
+                Problem.SLOW_DEVICE,
+                device.server().name(),
+                "device %s of server '%s' is much slower than the others of its class, and %s"
+                        .formatted(
+                                device.path(),
+                                device.server(),
+                                device.draining()
+                                        ? "is being drained; when it is empty, replace its disk, and restart "
+                                                + device.server()
+                                        : "delays writes; check its disk, or move its mirrors with 'ashlar device drain %s %s'"
+                                                .formatted(
+                                                        device.server(),
+                                                        ShellWord.of(device.path()))));
+    }
+
+    /**
+     * Describes which servers cannot reach this one, or that it cannot reach most of the others.
+     */
+    public Optional<Problem> unreached(ServerRow server) {
+        Map<ServerId, ServerReport.Unreached> by = new TreeMap<>();
+        leader.reports()
+                .forEach((from, report) ->
+                        report.unreached().stream()
+                                .filter(u -> u.server().equals(server.id()))
+                                .filter(_ -> !isAtFault(from, server.id()))
+                                .forEach(u -> by.put(from, u)));
+        boolean cutOff = leader.cutOff().contains(server.id());
+        if (by.isEmpty() && !cutOff) {
+            return Optional.empty();
+        }
+        String consequence = cutOff ? "; it gets no mirrors until this is fixed" : "";
+        if (by.isEmpty()) {
+            return Optional.of(
+                    new Problem(
+                            Problem.UNREACHABLE,
+                            server.id().name(),
+                            "server '%s' is alive, but does not reach most of the others%s: check its firewall and its certificate authority"
+                                    .formatted(server.id(), consequence)));
+        }
+        ServerReport.Unreached longest =
+                by.values().stream()
+                        .max(Comparator.comparing(ServerReport.Unreached::since))
+                        .orElseThrow();
+        return Optional.of(
+                new Problem(
+                        Problem.UNREACHABLE,
+                        server.id().name(),
+                        "server '%s' is alive, but %s cannot reach it at %s, for %s s now (%s)%s: check its --peer address, its firewall and its certificate"
+                                .formatted(
+                                        server.id(),
+                                        Placement.names(by.keySet()),
+                                        server.peerAddress(),
+                                        longest.since().toSeconds(),
+                                        longest.reason(),
+                                        consequence)));
+    }
+
+    /**
+     * Whether a failed connection is more likely the fault of the reporting server. That is the
+     * case if the reporting server is cut off itself, or if the connection fails in both directions
+     * and fewer servers can reach the reporting server than the other one.
+     */
+    private boolean isAtFault(ServerId from, ServerId other) {
+        if (leader.cutOff().contains(from) != leader.cutOff().contains(other)) {
+            return leader.cutOff().contains(from);
+        }
+        Set<ServerId> missFrom = notReaching(from);
+        int more = missFrom.size() - notReaching(other).size();
+        return missFrom.contains(other) && (more > 0 || (more == 0 && from.compareTo(other) > 0));
+    }
+
+    /** A volume with a mirror that has no target, and the space that it lacks, if any. */
+    private record Unplaced(VolumeRow volume, String need) {}
+
+    /**
+     * Describes mirrors that cannot leave a draining server, because no other server can take them.
+     */
+    private Optional<Problem> stuck(ServerRow server) {
+        Placement placement = Placement.over(tables, leader);
+        SpaceRule space = SpaceRule.of(tables, leader);
+        CopyTargets targets = new CopyTargets(placement, space);
+        long stuck = 0;
+        Optional<Unplaced> example = Optional.empty();
+        List<VolumeExtent> placed = placed(server.id());
+        for (VolumeExtent at : placed) {
+            ExtentRow extent = tables.extents().get(at.extent()).orElseThrow();
+            VolumeRow volume = tables.volumes().get(at.volume()).orElseThrow();
+            List<MirrorId> staying = staying(extent);
+            if (staying.size() >= volume.policy().mirrors()) {
+                continue;
+            }
+            Choice choice = targets.choose(volume, extent, staying, false, Optional.empty());
+            if (!(choice instanceof Choice.Found)) {
+                stuck++;
+                String need =
+                        choice instanceof Choice.NoSpace(DeviceId closest, long bytes)
+                                ? ": " + space.describe(closest, bytes)
+                                : "";
+                example = example.or(() -> Optional.of(new Unplaced(volume, need)));
+            }
+        }
+        String mirrors = (placed.size() == MAX_CHECKED_MIRRORS ? "at least " : "") + stuck;
+        return example.map(unplaced -> {
+            VolumeRow volume = unplaced.volume();
+            int wanted = volume.policy().mirrors();
+            Set<ServerId> usable = placement.usable(volume.policy());
+            boolean few = usable.size() < wanted;
+            String why =
+                    few
+                            ? "volume '%s' needs %s servers, and without this one %s can hold mirrors (%s)"
+                                    .formatted(
+                                            VolumeNames.of(tables, volume),
+                                            wanted,
+                                            usable.size(),
+                                            Placement.names(usable))
+                            : "no device of another server has room for the mirrors of volume '%s'%s%s"
+                                    .formatted(
+                                            VolumeNames.of(tables, volume),
+                                            volume.policy().strictZones()
+                                                    ? " in a separate zone"
+                                                    : "",
+                                            unplaced.need());
+            return new Problem(
+                    Problem.STUCK,
+                    server.id().name(),
+                    "server '%s' cannot be drained: %s of its mirrors have nowhere to go, because %s; add %s, or keep this one with 'ashlar server undrain %s'"
+                            .formatted(
+                                    server.id(),
+                                    mirrors,
+                                    why,
+                                    few ? "a server" : "devices",
+                                    server.id()));
+        });
+    }
+
+    /** Returns the first mirrors on a server, up to the limit. */
+    private List<VolumeExtent> placed(ServerId server) {
+        List<VolumeExtent> placed = new ArrayList<>();
+        for (DeviceRow device : tables.devices().rows()) {
+            if (device.server().equals(server)) {
+                tables.placed()
+                        .page(
+                                DeviceMirror.first(device.id()),
+                                DeviceMirror.last(device.id()),
+                                MAX_CHECKED_MIRRORS - placed.size())
+                        .forEach(row -> placed.add(row.getValue()));
+            }
+        }
+        return placed;
+    }
+
+    /** Returns the mirrors of the extent whose servers are not draining. */
+    private List<MirrorId> staying(ExtentRow extent) {
+        return extent.mirrors().stream()
+                .filter(mirror -> {
+                    ServerId server = tables.locations().get(mirror).orElseThrow().server();
+                    return !tables.servers().get(server).orElseThrow().draining();
+                })
+                .toList();
+    }
+
+    /** Returns the servers that report that they cannot reach this one. */
+    private Set<ServerId> notReaching(ServerId server) {
+        return leader.reports().entrySet().stream()
+                .filter(report ->
+                        report.getValue().unreached().stream()
+                                .anyMatch(u -> u.server().equals(server)))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    }
+}

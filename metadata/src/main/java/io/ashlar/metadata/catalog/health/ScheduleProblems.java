@@ -1,0 +1,284 @@
+package io.ashlar.metadata.catalog.health;
+
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.rules.FlattenRule;
+import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.ReplicationRule;
+import io.ashlar.metadata.catalog.rules.ScheduleCounts;
+import io.ashlar.metadata.catalog.rules.SelectorRule;
+import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.catalog.rules.VolumeSchedules;
+import io.ashlar.metadata.model.Assignment;
+import io.ashlar.metadata.model.DrillRow;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.JobState;
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.SelectedVolume;
+import io.ashlar.metadata.model.SelectorRow;
+import io.ashlar.metadata.table.Schema;
+import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Describes schedules that fail, and volumes that cannot get a selector's schedule. The volumes of
+ * one selector share a problem, because they usually share its cause.
+ */
+public final class ScheduleProblems {
+
+    private static final int NAMED_VOLUMES = 3;
+
+    private record Blocked(SelectorRow selector, Assignment.State state) {}
+
+    private ScheduleProblems() {}
+
+    static List<Problem> find(TablesView tables, long now) {
+        List<Problem> problems = new ArrayList<>();
+        Map<SelectorRow, List<Problem>> bySelector = new LinkedHashMap<>();
+        for (ScheduleRow row : tables.schedules().rows()) {
+            for (Problem problem : problems(tables, row)) {
+                SelectorRule.owner(tables, row.id(), row.volumes())
+                        .map(owner -> listOf(bySelector, owner))
+                        .orElse(problems)
+                        .add(problem);
+            }
+        }
+        List<JobRow> jobs = tables.jobs().rows();
+        if (!jobs.isEmpty() && tables.runners().rows().isEmpty()) {
+            problems.add(
+                    new Problem(
+                            Problem.NO_RUNNER,
+                            "",
+                            "backups are scheduled, but no runner is alive: start 'ashlar runner'"));
+        }
+        for (JobRow job : jobs) {
+            for (Problem problem : problemsOf(tables, job, now)) {
+                SelectorRule.owner(tables, job.id(), job.volumes())
+                        .map(owner -> listOf(bySelector, owner))
+                        .orElse(problems)
+                        .add(problem);
+            }
+        }
+        for (DrillRow drill : tables.table(Schema.DRILLS).rows()) {
+            for (Problem problem : problemsOf(tables, drill, now)) {
+                SelectorRule.owner(
+                                tables,
+                                drill.job(),
+                                tables.jobs().get(drill.job()).orElseThrow().volumes())
+                        .map(owner -> listOf(bySelector, owner))
+                        .orElse(problems)
+                        .add(problem);
+            }
+        }
+        bySelector.forEach((selector, found) -> problems.addAll(summarize(selector, found)));
+        if (Stream.of(Assignment.State.values())
+                .filter(Assignment.State::blocked)
+                .anyMatch(state -> ScheduleCounts.get(tables, ScheduleCounts.inState(state)) > 0)) {
+            problems.addAll(blocked(tables, tables.table(Schema.SELECTED).rows()));
+        }
+        return problems;
+    }
+
+    /** Lists the problems of one volume. */
+    public static Answer answer(
+            TablesView tables, LeaderView leader, Query.ListScheduleProblems q) {
+        List<VolumeId> volume = tables.names().get(q.volume()).stream().toList();
+        List<Problem> problems = new ArrayList<>();
+        VolumeSchedules.snapshots(tables, volume)
+                .forEach(row -> problems.addAll(problems(tables, row)));
+        VolumeSchedules.jobs(tables, volume)
+                .forEach(job -> {
+                    problems.addAll(problemsOf(tables, job, leader.nowMillis()));
+                    tables.table(Schema.DRILLS)
+                            .get(job.id())
+                            .ifPresent(drill ->
+                                    problems.addAll(problemsOf(tables, drill, leader.nowMillis())));
+                });
+        problems.removeIf(problem -> !problem.subject().equals(q.volume()));
+        blocked(
+                        tables,
+                        volume.stream()
+                                .flatMap(id -> tables.table(Schema.SELECTED).get(id).stream())
+                                .toList())
+                .forEach(problem ->
+                        problems.add(new Problem(problem.kind(), q.volume(), problem.message())));
+        return new Answer.ScheduleProblems(problems);
+    }
+
+    private static <K, V> List<V> listOf(Map<K, List<V>> lists, K key) {
+        return lists.computeIfAbsent(key, _ -> new ArrayList<>());
+    }
+
+    private static List<Problem> problems(TablesView tables, ScheduleRow schedule) {
+        if (schedule.failure().isEmpty() || ReplicationRule.pauses(tables, schedule.volumes())) {
+            return List.of();
+        }
+        return schedule.volumes().stream()
+                .map(volume -> Views.name(tables, volume))
+                .map(name ->
+                        new Problem(
+                                Problem.SCHEDULE,
+                                name,
+                                "the last snapshot of volume '%s' that was due every %s was not taken: %s"
+                                        .formatted(name, schedule.every(), schedule.failure())))
+                .toList();
+    }
+
+    private static List<Problem> summarize(SelectorRow selector, List<Problem> problems) {
+        List<String> volumes = problems.stream().map(Problem::subject).distinct().toList();
+        if (volumes.size() == 1) {
+            return problems;
+        }
+        return List.of(
+                new Problem(
+                        Problem.SELECTOR_FAILING,
+                        selector.text(),
+                        "the schedules of selector %s have problems for %s; for example, %s. Remove the cause, and the next runs recover; see '%s schedules %s'"
+                                .formatted(
+                                        selector.text(),
+                                        names(volumes),
+                                        problems.getFirst().message(),
+                                        selector.commandGroup(),
+                                        selector.options())));
+    }
+
+    private static List<Problem> blocked(TablesView tables, List<SelectedVolume> selected) {
+        Map<Blocked, List<String>> volumes = new LinkedHashMap<>();
+        for (SelectedVolume row : selected) {
+            for (Assignment assignment : row.assignments()) {
+                if (assignment.state().blocked()) {
+                    SelectorRule.owner(tables, assignment)
+                            .ifPresent(owner ->
+                                    listOf(volumes, new Blocked(owner, assignment.state()))
+                                            .add(Views.name(tables, row.volume())));
+                }
+            }
+        }
+        List<Problem> problems = new ArrayList<>();
+        volumes.forEach((key, names) ->
+                problems.add(
+                        new Problem(
+                                Problem.SELECTOR_BLOCKED,
+                                key.selector().text(),
+                                "selector %s cannot schedule %s for %s: %s"
+                                        .formatted(
+                                                key.selector().text(),
+                                                key.selector().settings().purpose(),
+                                                names(names),
+                                                reason(key.state())))));
+        return problems;
+    }
+
+    private static String reason(Assignment.State state) {
+        return switch (state) {
+            case NEEDS_KEY ->
+                    "the backups of an encrypted volume must be encrypted; set the selector again with --key FILE";
+            case TOO_MANY_SNAPSHOTS ->
+                    "the schedules of one volume can keep fewer than %s snapshots in total; lower a --keep"
+                            .formatted(FlattenRule.MAX_SNAPSHOTS);
+            case RESTORING -> "a restore has not finished; repeat it, or delete the volume";
+            case BACKUP_SCHEDULE_LIMIT ->
+                    "a cluster has at most %s backup schedules; remove some, or name several volumes in one"
+                            .formatted(ScheduleCounts.MAX_JOBS);
+            case SNAPSHOT_SCHEDULE_LIMIT ->
+                    "the cluster has reached the limit of %s snapshot schedules; remove some, or name several volumes in one"
+                            .formatted(ScheduleCounts.MAX_SNAPSHOT_SCHEDULES);
+            case SCHEDULED, OWN, REWRITING ->
+                    throw new IllegalArgumentException(state + " is not a blocked state");
+        };
+    }
+
+    private static String names(List<String> volumes) {
+        if (volumes.size() == 1) {
+            return "volume '" + volumes.getFirst() + "'";
+        }
+        return "%s volumes (%s%s)"
+                .formatted(
+                        volumes.size(),
+                        String.join(
+                                ", ", volumes.subList(0, Math.min(NAMED_VOLUMES, volumes.size()))),
+                        volumes.size() > NAMED_VOLUMES ? ", ..." : "");
+    }
+
+    /** Reports a problem for each volume of a job that has failed or is overdue. */
+    private static List<Problem> problemsOf(TablesView tables, JobRow job, long now) {
+        List<Problem> problems = new ArrayList<>();
+        if ((job.overdue(now) || !job.state().failure().isEmpty())
+                && !ReplicationRule.pauses(tables, job.volumes())) {
+            for (VolumeId volume : job.volumes()) {
+                String name = Views.name(tables, volume);
+                problems.add(
+                        new Problem(
+                                Problem.BACKUP,
+                                name,
+                                "the scheduled backup of volume '%s' to %s %s"
+                                        .formatted(
+                                                name,
+                                                job.task().store(),
+                                                describeProblem(job, now))));
+            }
+        }
+        return problems;
+    }
+
+    private static String describeProblem(JobRow job, long now) {
+        JobState state = job.state();
+        String failed = (state.failures() > 0 ? "failed: " : "is stored, but ") + state.failure();
+        if (!job.overdue(now)) {
+            return failed;
+        }
+        String overdue = "is overdue (every %s)".formatted(job.recurrence().every());
+        if (state.failures() > 0) {
+            return overdue + " and " + failed;
+        }
+        return overdue
+                + (state.running()
+                        ? ": runner '%s' is still working on it".formatted(state.runnerName())
+                        : ": it waits for an idle runner");
+    }
+
+    /** Reports a problem for each volume whose drill has failed or is overdue. */
+    private static List<Problem> problemsOf(TablesView tables, DrillRow row, long now) {
+        List<Problem> problems = new ArrayList<>();
+        if (row.state().failures() == 0 && !row.overdue(now)) {
+            return problems;
+        }
+        JobRow job = tables.jobs().get(row.job()).orElseThrow();
+        if (row.state().failures() > 0 || !ReplicationRule.pauses(tables, job.volumes())) {
+            for (VolumeId volume : job.volumes()) {
+                String name = Views.name(tables, volume);
+                problems.add(
+                        new Problem(
+                                Problem.DRILL,
+                                name,
+                                "the restore drill of volume '%s' from %s %s"
+                                        .formatted(
+                                                name,
+                                                job.task().store(),
+                                                describe(row, job, name))));
+            }
+        }
+        return problems;
+    }
+
+    private static String describe(DrillRow row, JobRow job, String volume) {
+        if (row.state().failures() > 0) {
+            return "failed: " + row.failure() + "; " + row.remedy(volume, job.task());
+        }
+        String overdue = "is overdue (every %s): ".formatted(row.every().orElseThrow());
+        if (row.state().running()) {
+            return overdue
+                    + "runner '%s' is still working on it".formatted(row.state().runnerName());
+        }
+        return overdue
+                + (job.state().succeededMillis() == 0
+                        ? "the schedule has not made a backup yet"
+                        : "no runner is free to run it; start a runner, or upgrade those of an earlier release");
+    }
+}

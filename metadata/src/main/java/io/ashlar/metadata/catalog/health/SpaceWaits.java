@@ -1,0 +1,174 @@
+package io.ashlar.metadata.catalog.health;
+
+import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.catalog.rules.Availability;
+import io.ashlar.metadata.catalog.rules.CopyTargets;
+import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.Placement;
+import io.ashlar.metadata.catalog.rules.SpaceRule;
+import io.ashlar.metadata.catalog.rules.VolumeNames;
+import io.ashlar.metadata.model.DeviceMirror;
+import io.ashlar.metadata.model.DrillVolume;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.SpaceDemand;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Describes the repairs, resyncs and flattens that wait for space, one for each volume. */
+public final class SpaceWaits {
+
+    /** The most extents to check among the unsettled ones, and on unreachable devices. */
+    private static final int MAX_CHECKED_EXTENTS = 256;
+
+    private static final int MAX_PROBLEMS = 100;
+
+    private final TablesView tables;
+    private final LeaderView leader;
+    private final Availability availability;
+    private final Map<VolumeId, Problem> found = new HashMap<>();
+
+    private SpaceWaits(TablesView tables, LeaderView leader, Availability availability) {
+        this.tables = tables;
+        this.leader = leader;
+        this.availability = availability;
+    }
+
+    /**
+     * Returns the problems, sorted by volume name. A repair that would find no space is included
+     * even during its grace period.
+     */
+    static List<Problem> find(TablesView tables, LeaderView leader, Availability availability) {
+        if (leader.reports().values().stream().allMatch(report -> report.devices().isEmpty())) {
+            return List.of();
+        }
+        SpaceWaits waits = new SpaceWaits(tables, leader, availability);
+        leader.reports().values().forEach(waits::addResyncs);
+        List<ExtentRow> lacking = waits.lackingMirrors();
+        if (!lacking.isEmpty()
+                || leader.reports().values().stream()
+                        .anyMatch(report -> !report.load().demand().flattens().isEmpty())) {
+            SpaceRule space = SpaceRule.of(tables, leader);
+            waits.addRepairs(lacking, space);
+            space.waitingFlattens().forEach((volume, why) -> waits.add(volume, "flatten", why));
+        }
+        return waits.found.values().stream()
+                .sorted(Comparator.comparing(Problem::subject))
+                .limit(MAX_PROBLEMS)
+                .toList();
+    }
+
+    /** Whether the repair of a user's volume finds no space. */
+    public static boolean repairWaits(TablesView tables, LeaderView leader) {
+        SpaceWaits waits =
+                new SpaceWaits(tables, leader, new Availability(tables, leader.cutOff()));
+        List<ExtentRow> lacking = waits.lackingMirrors();
+        if (!lacking.isEmpty()) {
+            waits.addRepairs(lacking, SpaceRule.of(tables, leader));
+        }
+        return waits.found.values().stream()
+                .anyMatch(problem -> !DrillVolume.isName(problem.subject()));
+    }
+
+    private void addResyncs(ServerReport report) {
+        for (SpaceDemand.RefusedCopy copy : report.load().demand().refused()) {
+            tables.locations().get(copy.mirror()).ifPresent(at -> addResync(report, at));
+        }
+    }
+
+    private void addResync(ServerReport report, LocationRow at) {
+        ExtentRow row = tables.extents().get(at.extent()).orElseThrow();
+        if (row.inSync().contains(at.mirror()) || row.retiring().contains(at.mirror())) {
+            return;
+        }
+        long free =
+                report.devices().stream()
+                        .filter(space -> space.device().equals(at.device()))
+                        .mapToLong(ServerReport.DeviceSpace::freeBytes)
+                        .sum();
+        add(
+                row.volume(),
+                "resync",
+                "device %s of server '%s' has %s free, which is kept for clients and other work"
+                        .formatted(
+                                tables.devices().get(at.device()).orElseThrow().path(),
+                                at.server(),
+                                new ByteSize(free)));
+    }
+
+    /** Returns the first extents with too few mirrors on reachable devices. */
+    private List<ExtentRow> lackingMirrors() {
+        Set<ExtentId> extents = new LinkedHashSet<>();
+        tables.unsettled()
+                .page(new ExtentId(1), new ExtentId(Long.MAX_VALUE), MAX_CHECKED_EXTENTS)
+                .forEach(entry -> extents.add(entry.getKey()));
+        int each = Math.max(2, MAX_CHECKED_EXTENTS / Math.max(1, availability.missing().size()));
+        for (DeviceId device : availability.missing()) {
+            tables.placed()
+                    .page(DeviceMirror.first(device), DeviceMirror.last(device), each)
+                    .forEach(entry -> extents.add(entry.getValue().extent()));
+        }
+        List<ExtentRow> lacking = new ArrayList<>();
+        for (ExtentId id : extents) {
+            ExtentRow row = tables.extents().get(id).orElseThrow();
+            if (staying(row).size() < volume(row).policy().mirrors()) {
+                lacking.add(row);
+            }
+        }
+        return lacking;
+    }
+
+    /** Returns the mirrors that need no replacement. Maintenance mode delays a repair. */
+    private List<MirrorId> staying(ExtentRow row) {
+        return row.mirrors().stream()
+                .filter(mirror -> !row.retiring().contains(mirror))
+                .filter(mirror -> availability.has(mirror) || inMaintenance(mirror))
+                .toList();
+    }
+
+    private boolean inMaintenance(MirrorId mirror) {
+        LocationRow at = tables.locations().get(mirror).orElseThrow();
+        return tables.servers().get(at.server()).orElseThrow().inMaintenance();
+    }
+
+    private VolumeRow volume(ExtentRow row) {
+        return tables.volumes().get(row.volume()).orElseThrow();
+    }
+
+    private void addRepairs(List<ExtentRow> lacking, SpaceRule space) {
+        CopyTargets targets = new CopyTargets(Placement.over(tables, leader), space);
+        for (ExtentRow row : lacking) {
+            int copies = Availability.copies(tables, row, availability.missing());
+            if (copies > 0
+                    && targets.choose(volume(row), row, staying(row), copies == 1, Optional.empty())
+                            instanceof CopyTargets.Choice.NoSpace(DeviceId closest, long bytes)) {
+                add(row.volume(), "repair", space.describe(closest, bytes));
+            }
+        }
+    }
+
+    private void add(VolumeId volume, String work, String reason) {
+        String name = VolumeNames.of(tables, tables.volumes().get(volume).orElseThrow());
+        found.putIfAbsent(
+                volume,
+                new Problem(
+                        Problem.WAITS_FOR_SPACE,
+                        name,
+                        "the %s of volume '%s' waits for space: %s; it continues by itself when you free space or add a device"
+                                .formatted(work, name, reason)));
+    }
+}

@@ -1,0 +1,88 @@
+package io.ashlar.metadata.catalog.history;
+
+import io.ashlar.metadata.catalog.rules.SelectorRule;
+import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.JobState;
+import io.ashlar.metadata.model.NewsKind;
+import io.ashlar.metadata.model.NewsRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Builds the cluster events for backup jobs. An event is recorded when a job is created, changed or
+ * removed, when it fails, and when it succeeds after a failure. A routine successful run records no
+ * event.
+ */
+public final class JobClusterEvents {
+    /**
+     * The number of consecutive failures that are recorded as cluster events. There is a limit
+     * because the reason may differ in each attempt. Later failures appear only in the job's row.
+     */
+    private static final int REPORTED_FAILURES = 3;
+
+    private JobClusterEvents() {}
+
+    /**
+     * Reads a job before an event is applied. The returned supplier, called after the event,
+     * compares the job with that state and returns the cluster events to record.
+     */
+    public static Supplier<List<NewsRow>> watch(TablesView tables, long id, long atMillis) {
+        Optional<JobRow> before = tables.jobs().get(id);
+        boolean known = isFailureKnown(tables, before);
+        return () -> {
+            Optional<JobRow> after = tables.jobs().get(id);
+            // A selector records only its first failure, and the recovery of its last volume.
+            if (known && isFailureKnown(tables, after)) {
+                return List.of();
+            }
+            return after
+                    .or(() -> before)
+                    .flatMap(job ->
+                            kind(before, after).map(kind -> row(tables, job, kind, atMillis)))
+                    .stream()
+                    .toList();
+        };
+    }
+
+    private static boolean isFailureKnown(TablesView tables, Optional<JobRow> job) {
+        return job.filter(row -> SelectorRule.isFailureKnown(tables, row.id(), row.volumes()))
+                .isPresent();
+    }
+
+    private static Optional<NewsKind> kind(Optional<JobRow> before, Optional<JobRow> after) {
+        if (after.isEmpty()) {
+            return Optional.of(NewsKind.BACKUP_UNSCHEDULED);
+        }
+        JobState now = after.get().state();
+        if (!before.map(job -> job.with(now)).equals(after)) {
+            return Optional.of(NewsKind.BACKUP_SCHEDULED);
+        }
+        JobState old = before.orElseThrow().state();
+        if (now.failure().equals(old.failure()) || now.failures() > REPORTED_FAILURES) {
+            return Optional.empty();
+        }
+        if (now.failure().isEmpty()) {
+            return Optional.of(NewsKind.BACKUP_RECOVERED);
+        }
+        boolean stillWarning =
+                now.failures() == 0 && old.failures() == 0 && !old.failure().isEmpty();
+        return stillWarning ? Optional.empty() : Optional.of(NewsKind.BACKUP_FAILED);
+    }
+
+    private static NewsRow row(TablesView tables, JobRow job, NewsKind kind, long atMillis) {
+        return new NewsRow(
+                0,
+                atMillis,
+                kind,
+                Views.name(tables, job.volumes().getFirst()),
+                "",
+                kind == NewsKind.BACKUP_SCHEDULED
+                        ? job.recurrence().every().toString()
+                        : job.state().runnerName(),
+                job.volumes().size(),
+                kind == NewsKind.BACKUP_FAILED ? job.state().failure() : job.task().store());
+    }
+}

@@ -1,0 +1,206 @@
+package io.ashlar.metadata.catalog.periodic;
+
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.catalog.Observed;
+import io.ashlar.metadata.catalog.rules.Availability;
+import io.ashlar.metadata.catalog.rules.FlattenRule;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.StalledCopy;
+import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Finds the repairs, resyncs, moves and flattens that have stalled. It runs on the leader, because
+ * a copy may also stall without a coordinator. Copies take turns, so one counts as advancing while
+ * any server of its extent advances or completes a copy. Not thread-safe.
+ */
+public final class CopyWatch {
+    private static final int MAX_EXTENTS_PER_PASS = 256;
+    private static final int MAX_REPORTED_VOLUMES = 64;
+    private static final ExtentId FIRST = new ExtentId(1);
+    private static final ExtentId LAST = new ExtentId(Long.MAX_VALUE);
+
+    /** The copies that an extent needs, the servers that may run them, and since when. */
+    private record Pending(List<StalledCopy> copies, List<ServerId> servers, long sinceNanos) {}
+
+    private final NavigableMap<ExtentId, Pending> pending = new TreeMap<>();
+    private final NavigableMap<ExtentId, Pending> stalled = new TreeMap<>();
+    private final Map<ServerId, Long> advancedAt = new HashMap<>();
+    private Map<ServerId, List<StalledCopy>> reported = Map.of();
+    private ExtentId next = FIRST;
+
+    /** Resets the state after an election. Every copy gets the full time again. */
+    public void restart() {
+        pending.clear();
+        stalled.clear();
+        advancedAt.clear();
+        reported = Map.of();
+        next = FIRST;
+    }
+
+    /** Examines a bounded number of extents. The time is in nanoseconds of a monotonic clock. */
+    public void poll(TablesView tables, Observed observed, long now) {
+        observed.reports()
+                .forEach((server, report) -> {
+                    if (report.volumes().stream().anyMatch(use -> use.copiedBytes() > 0)) {
+                        advancedAt.put(server, now);
+                    }
+                });
+        List<ExtentId> page =
+                tables.unsettled().page(next, LAST, MAX_EXTENTS_PER_PASS).stream()
+                        .map(Map.Entry::getKey)
+                        .toList();
+        ExtentId end = page.size() < MAX_EXTENTS_PER_PASS ? LAST : page.getLast();
+        Set<ExtentId> settled = new HashSet<>(pending.subMap(next, true, end, true).keySet());
+        page.forEach(settled::remove);
+        settled.forEach(extent -> forget(extent, now));
+        if (!page.isEmpty()) {
+            Availability availability = new Availability(tables, observed.cutOff());
+            Set<VolumeId> blocked = blocked(tables, observed);
+            for (ExtentId extent : page) {
+                ExtentRow row = tables.extents().get(extent).orElseThrow();
+                examine(
+                        tables,
+                        row,
+                        blocked.contains(row.volume())
+                                ? List.of()
+                                : copies(tables, availability, row),
+                        now);
+            }
+        }
+        next = end.equals(LAST) ? FIRST : end;
+        reported = byServer(observed.reports().keySet());
+    }
+
+    /** Returns the volumes whose copies wait for a reason that has its own warning. */
+    private static Set<VolumeId> blocked(TablesView tables, Observed observed) {
+        Set<VolumeId> blocked = new HashSet<>();
+        for (ServerReport report : observed.reports().values()) {
+            report.load().unreadable().forEach(range -> blocked.add(range.volume()));
+            report.load().demand().refused().stream()
+                    .flatMap(copy -> tables.locations().get(copy.mirror()).stream())
+                    .forEach(at ->
+                            blocked.add(tables.extents().get(at.extent()).orElseThrow().volume()));
+            report.load().demand().flattens().stream()
+                    .filter(flatten -> !flatten.running())
+                    .forEach(flatten -> blocked.add(flatten.volume()));
+        }
+        return blocked;
+    }
+
+    private static List<StalledCopy> copies(
+            TablesView tables, Availability availability, ExtentRow row) {
+        List<StalledCopy> copies = new ArrayList<>();
+        if (row.current().stream().anyMatch(availability::has)) {
+            row.mirrors().stream()
+                    .filter(mirror ->
+                            !row.inSync().contains(mirror) && !row.retiring().contains(mirror))
+                    .filter(availability::has)
+                    .forEach(mirror ->
+                            copies.add(new StalledCopy(row.volume(), Optional.of(mirror))));
+        }
+        if (row.index() == 0
+                && FlattenRule.mustCopy(tables, tables.volumes().get(row.volume()).orElseThrow())) {
+            copies.add(new StalledCopy(row.volume(), Optional.empty()));
+        }
+        return copies;
+    }
+
+    private void examine(TablesView tables, ExtentRow row, List<StalledCopy> copies, long now) {
+        Pending before = pending.get(row.id());
+        boolean unchanged = before != null && before.copies.equals(copies);
+        if (!unchanged) {
+            forget(row.id(), now);
+        }
+        if (copies.isEmpty()) {
+            return;
+        }
+        Pending current =
+                new Pending(
+                        copies,
+                        servers(tables, row),
+                        before != null && unchanged ? before.sinceNanos : now);
+        pending.put(row.id(), current);
+        long limit = StalledCopy.LIMIT.toNanos();
+        if (now - current.sinceNanos > limit
+                && current.servers.stream()
+                        .allMatch(server ->
+                                now - advancedAt.getOrDefault(server, current.sinceNanos)
+                                        > limit)) {
+            stalled.put(row.id(), current);
+        } else {
+            stalled.remove(row.id());
+        }
+    }
+
+    /** Counts the end of a copy as progress, because a short copy may appear in no report. */
+    private void forget(ExtentId extent, long now) {
+        stalled.remove(extent);
+        Pending ended = pending.remove(extent);
+        if (ended != null) {
+            ended.servers.forEach(server -> advancedAt.put(server, now));
+        }
+    }
+
+    /** Returns the coordinator, if there is one, and the servers of the mirrors. */
+    private static List<ServerId> servers(TablesView tables, ExtentRow row) {
+        return Stream.concat(
+                        tables
+                                .volumes()
+                                .get(row.volume())
+                                .orElseThrow()
+                                .lease()
+                                .holder()
+                                .map(Holder::server)
+                                .stream(),
+                        row.mirrors().stream()
+                                .map(mirror ->
+                                        tables.locations().get(mirror).orElseThrow().server()))
+                .distinct()
+                .toList();
+    }
+
+    /** Assigns one copy of each volume to a live server, preferably one of its own. */
+    private Map<ServerId, List<StalledCopy>> byServer(Set<ServerId> live) {
+        Map<ServerId, List<StalledCopy>> found = new HashMap<>();
+        Set<VolumeId> volumes = new HashSet<>();
+        for (Pending extent : stalled.values()) {
+            StalledCopy copy = extent.copies.getFirst();
+            if (volumes.size() == MAX_REPORTED_VOLUMES) {
+                break;
+            }
+            if (volumes.add(copy.volume())) {
+                Stream.concat(extent.servers.stream().filter(live::contains), live.stream())
+                        .findFirst()
+                        .ifPresent(server ->
+                                found.computeIfAbsent(server, _ -> new ArrayList<>()).add(copy));
+            }
+        }
+        return found;
+    }
+
+    /** Returns the servers' reports, with the stalled copies added. */
+    public Map<ServerId, ServerReport> addTo(Map<ServerId, ServerReport> reports) {
+        if (reported.isEmpty()) {
+            return reports;
+        }
+        Map<ServerId, ServerReport> all = new HashMap<>(reports);
+        reported.forEach((server, copies) ->
+                all.computeIfPresent(
+                        server, (_, report) -> report.withLoad(report.load().withStalled(copies))));
+        return all;
+    }
+}

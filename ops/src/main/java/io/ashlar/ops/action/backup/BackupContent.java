@@ -1,0 +1,121 @@
+package io.ashlar.ops.action.backup;
+
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.model.RewriteSource;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.action.BackupStoreAccess;
+import io.ashlar.ops.action.Progress;
+import io.ashlar.ops.action.StoreLocation;
+import io.ashlar.ops.action.rewrite.RewriteContent;
+import io.ashlar.ops.action.rewrite.RewriteTarget;
+import io.ashlar.ops.backup.Backup;
+import io.ashlar.ops.backup.Backups;
+import io.ashlar.ops.backup.ExtentBytes;
+import io.ashlar.ops.backup.RestoreTarget;
+import io.ashlar.ops.backup.SnapshotSource;
+import io.ashlar.ops.backup.StoredBytes;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** A backup as the source of a restore. One thread uses it. */
+final class BackupContent implements RewriteContent {
+
+    private final Backups backups;
+    private final Backup backup;
+    private final RewriteSource source;
+    private final Supplier<Progress> newProgress;
+    private List<Backups.Skipped> skipped = List.of();
+
+    BackupContent(
+            BackupStoreAccess store,
+            Backups backups,
+            Backup backup,
+            boolean skipUnreadable,
+            Supplier<Progress> newProgress) {
+        this.backups = backups;
+        this.backup = backup;
+        this.newProgress = newProgress;
+        this.source =
+                new RewriteSource(
+                        RewriteSource.Kind.RESTORE,
+                        backup.volume() + "@" + backup.name(),
+                        backup.cluster() + "/" + backup.volumeId() + "/" + backup.snapshotId(),
+                        0,
+                        recordedLocation(store),
+                        store.key().map(StoreLocation::absolute).orElse(""),
+                        skipUnreadable);
+    }
+
+    /** Returns an empty string for a location that may contain a secret. */
+    static String recordedLocation(BackupStoreAccess store) {
+        try {
+            return StoreLocation.of(store.location());
+        } catch (StorageException _) {
+            return "";
+        }
+    }
+
+    @Override
+    public RewriteSource source() {
+        return source;
+    }
+
+    /** Reads the whole backup as the restore will, and discards the data. */
+    @Override
+    public void check() {
+        writeTo(RestoreTarget.DISCARD);
+    }
+
+    @Override
+    public ExtentBytes space(VolumeRow volume, Optional<SnapshotSource> previous) {
+        return backups.sizeIn(volume, backup)
+                .combine(
+                        RewriteContent.spaceToUndo(volume, previous, volume.sizeBytes()),
+                        Math::max);
+    }
+
+    @Override
+    public Optional<ExtentBytes> exactSpace(VolumeRow volume, Optional<SnapshotSource> previous) {
+        if (!StoredBytes.compresses(volume)) {
+            return Optional.empty();
+        }
+        StoredBytes stored = StoredBytes.atMost(volume);
+        writeTo(stored);
+        return Optional.of(
+                stored.bytes()
+                        .combine(
+                                RewriteContent.exactSpaceToUndo(
+                                        volume, previous, volume.sizeBytes()),
+                                Math::max));
+    }
+
+    @Override
+    public long write(RewriteTarget target, Optional<SnapshotSource> previous, Start start) {
+        if (start != Start.UNCHANGED || SnapshotSource.hasData(target.export())) {
+            target.discard(target.volume().sizeBytes());
+        }
+        writeTo(target);
+        return backup.data();
+    }
+
+    /** Writes the backup to a target that reads as zeros. */
+    void writeTo(RestoreTarget target) {
+        Progress progress = newProgress.get();
+        try {
+            skipped =
+                    backups.restoreTo(
+                            backup,
+                            target,
+                            source.skipUnreadable(),
+                            done -> progress.show(done, backup.size()));
+        } finally {
+            progress.end();
+        }
+    }
+
+    /** The ranges that could not be read the last time. */
+    List<Backups.Skipped> skipped() {
+        return skipped;
+    }
+}

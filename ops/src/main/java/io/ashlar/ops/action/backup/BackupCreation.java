@@ -1,0 +1,256 @@
+package io.ashlar.ops.action.backup;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.SnapshotName;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.BackupRow;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.action.ClusterAccess;
+import io.ashlar.ops.action.Progress;
+import io.ashlar.ops.action.StoreLocation;
+import io.ashlar.ops.action.VolumeExports;
+import io.ashlar.ops.action.snapshot.SnapshotCreation;
+import io.ashlar.ops.action.snapshot.SnapshotDeletion;
+import io.ashlar.ops.action.snapshot.SnapshotHold;
+import io.ashlar.ops.action.volume.DiskIdentities;
+import io.ashlar.ops.action.volume.VolumeDeletion;
+import io.ashlar.ops.backup.Backup;
+import io.ashlar.ops.backup.BackupDetails;
+import io.ashlar.ops.backup.BackupOwner;
+import io.ashlar.ops.backup.Backups;
+import io.ashlar.ops.backup.SnapshotSource;
+import io.ashlar.ops.cluster.MetadataRequests;
+import io.ashlar.ops.tool.IfEnded;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.DoubleConsumer;
+import java.util.function.Supplier;
+
+/**
+ * Creates and repairs backups. To back up a volume's current content, it takes a temporary
+ * snapshot. It deletes that snapshot afterwards, even on failure or JVM shutdown.
+ */
+public final class BackupCreation {
+    /** Writes a snapshot to the store. */
+    private interface SaveOperation {
+        Backup save(ClusterId cluster, SnapshotSource source, String name, DoubleConsumer progress);
+    }
+
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
+
+    private final ClusterAccess cluster;
+    private final Consumer<String> errors;
+    private final Supplier<Progress> newProgress;
+    private final String store;
+    private final Consumer<String> warnings;
+    private final UUID request;
+    private final BackupOwner owner;
+
+    /**
+     * All attempts at one backup have the same {@code request}, so each takes over the hold that
+     * the last has left.
+     */
+    public BackupCreation(
+            ClusterAccess cluster,
+            UUID request,
+            BackupOwner owner,
+            String store,
+            Supplier<Progress> newProgress,
+            Consumer<String> warnings,
+            Consumer<String> errors) {
+        this.request = request;
+        this.owner = owner;
+        this.store = store;
+        this.warnings = warnings;
+        this.cluster = cluster;
+        this.errors = errors;
+        this.newProgress = newProgress;
+    }
+
+    /** Backs up the snapshot {@code VOLUME@NAME}, or a volume's current content. */
+    public Backup create(Backups backups, String target, boolean full) {
+        SaveOperation operation = full ? backups::createFull : backups::create;
+        return SnapshotName.of(target)
+                .map(given -> save(operation, target, given.snapshot(), () -> {}))
+                .orElseGet(() -> saveCurrent(operation, target));
+    }
+
+    /** Backs up a volume's current content, and repairs its earlier backups with that data. */
+    public Backup repair(Backups backups, String volume) {
+        return saveCurrent(backups::repair, volume);
+    }
+
+    /**
+     * Backs up a volume's current content under a name that only repetitions of this call use. It
+     * continues with the temporary snapshot, or returns the backup, that an earlier call has left.
+     */
+    public Backup createOnce(Backups backups, String volume, String name, boolean full) {
+        SnapshotName temporary = temporarySnapshot(volume, name);
+        Optional<Backup> made = find(backups, volume, name);
+        if (made.isPresent()) {
+            deleteOrReport(temporary);
+            return made.get();
+        }
+        VolumeView view = cluster.volume(volume);
+        if (view.volume().labels().containsKey(RepeatableRestore.RESTORING)) {
+            throw new StorageException(
+                    ErrorCode.CONFLICT,
+                    "volume '" + volume + "' is only partly restored, so it is not backed up");
+        }
+        if (view.namedSnapshots().stream()
+                .noneMatch(row -> row.name().equals(temporary.snapshot()))) {
+            take(temporary);
+        }
+        return saveAndDelete(full ? backups::createFull : backups::create, temporary, name);
+    }
+
+    /** Backs up a snapshot, unless the store has the backup of this very snapshot. */
+    public Backup createOnce(Backups backups, SnapshotName snapshot, boolean full) {
+        SnapshotRow row =
+                VolumeExports.taken(cluster.volumeOrRetained(snapshot.volume()), snapshot);
+        return find(backups, snapshot.volume(), snapshot.snapshot())
+                .filter(made ->
+                        made.snapshotId() == row.id().value()
+                                && made.cluster().equals(cluster.clusterId().toString()))
+                .orElseGet(() -> create(backups, snapshot.toString(), full));
+    }
+
+    private static Optional<Backup> find(Backups backups, String volume, String name) {
+        return backups.list(Optional.of(volume)).stream()
+                .filter(backup -> backup.name().equals(name))
+                .findFirst();
+    }
+
+    private static SnapshotName temporarySnapshot(String volume, String backup) {
+        return new SnapshotName(volume, "backup-" + backup);
+    }
+
+    private void take(SnapshotName snapshot) {
+        cluster.withClient(metadata ->
+                new SnapshotCreation(metadata, SNAPSHOT_TIMEOUT).run(List.of(snapshot)));
+    }
+
+    private Backup saveCurrent(SaveOperation operation, String volume) {
+        String now = Backups.nameAt(Instant.now());
+        SnapshotName temporary = temporarySnapshot(volume, now);
+        take(temporary);
+        return saveAndDelete(operation, temporary, now);
+    }
+
+    private Backup saveAndDelete(SaveOperation operation, SnapshotName temporary, String name) {
+        Backup backup;
+        try {
+            backup = save(operation, temporary.toString(), name, () -> deleteOrReport(temporary));
+        } catch (RuntimeException | OutOfMemoryError e) { // report the original failure
+            deleteOrReport(temporary);
+            throw e;
+        }
+        try {
+            delete(temporary);
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.IN_USE && e.code() != ErrorCode.HELD) {
+                throw e;
+            }
+            warnings.accept(
+                    "%s; delete the snapshot '%s' then".formatted(e.getMessage(), temporary));
+        }
+        return backup;
+    }
+
+    private void delete(SnapshotName snapshot) {
+        new SnapshotDeletion(cluster).run(snapshot);
+    }
+
+    private void deleteOrReport(SnapshotName snapshot) {
+        try {
+            delete(snapshot);
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.NOT_FOUND) {
+                errors.accept("%s; delete the snapshot '%s'".formatted(e.getMessage(), snapshot));
+            }
+        }
+    }
+
+    /**
+     * Saves a snapshot under a hold. If the JVM shuts down, {@code cleanUp} runs after the hold is
+     * released.
+     */
+    private Backup save(SaveOperation operation, String snapshot, String name, Runnable cleanUp) {
+        SnapshotSource source = new VolumeExports(cluster).source(snapshot);
+        long size = source.snapshot().sizeBytes();
+        Progress progress = newProgress.get();
+        Backup backup;
+        try (SnapshotHold hold =
+                        new SnapshotHold(
+                                cluster,
+                                holdId(source.snapshot()),
+                                source.snapshot(),
+                                "backup " + name,
+                                warnings);
+                IfEnded _ =
+                        new IfEnded(() -> {
+                            hold.release();
+                            cleanUp.run();
+                        })) {
+            BackupDetails details = details(cluster, source.snapshot().volume(), owner);
+            backup =
+                    operation.save(
+                            cluster.clusterId(),
+                            source.with(details),
+                            name,
+                            done -> progress.show(done, size));
+        } finally {
+            progress.end();
+        }
+        recordSuccess(source.snapshot(), name);
+        return backup;
+    }
+
+    /** Reads what a backup of a volume records besides the volume's row. */
+    public static BackupDetails details(
+            MetadataRequests metadata, VolumeId volume, BackupOwner owner) {
+        return new BackupDetails(
+                owner,
+                metadata.schedulesOf(volume),
+                new DiskIdentities(metadata).adopted(volume),
+                VolumeDeletion.isProtected(metadata, volume));
+    }
+
+    private UUID holdId(SnapshotRow snapshot) {
+        return UUID.nameUUIDFromBytes(
+                (request + "/" + snapshot.id()).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Records the backup in the mapping tables. The backup is valid even if this fails, as it does
+     * with metadata groups of older versions.
+     */
+    private void recordSuccess(SnapshotRow snapshot, String name) {
+        try {
+            BackupRow row =
+                    new BackupRow(
+                            snapshot.volume(),
+                            snapshot.id(),
+                            snapshot.atMillis(),
+                            StoreLocation.of(store),
+                            name);
+            cluster.submit(new Command.RecordBackup(row, 0, 0), Answer.Done.class);
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.WRONG_VERSION) {
+                warnings.accept(
+                        "the backup is stored, but could not be recorded for 'volume show' and the metrics: "
+                                + e.getMessage());
+            }
+        }
+    }
+}

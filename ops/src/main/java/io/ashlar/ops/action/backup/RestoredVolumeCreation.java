@@ -1,0 +1,166 @@
+package io.ashlar.ops.action.backup;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.model.DeviceClass;
+import io.ashlar.metadata.model.VolumeCompression;
+import io.ashlar.metadata.model.VolumeLimits;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.action.volume.PolicyChange;
+import io.ashlar.ops.action.volume.VolumeCreation;
+import io.ashlar.ops.backup.Backup;
+import io.ashlar.ops.backup.Backups;
+import io.ashlar.ops.cluster.MetadataRequests;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Creates the empty volume for a restore, with the settings of the saved volume. A saved setting
+ * that this cluster cannot provide is dropped with a warning, so that the data can be restored
+ * anywhere. One that the caller has asked for is never dropped.
+ */
+final class RestoredVolumeCreation {
+    private static final Set<ErrorCode> UNSUITABLE =
+            Set.of(ErrorCode.UNPLACEABLE, ErrorCode.NO_SPACE, ErrorCode.WRONG_VERSION);
+
+    private final MetadataRequests cluster;
+    private final Backup backup;
+    private final Backups.VolumeSettings saved;
+    private final RestoreOptions options;
+    private final Consumer<String> warnings;
+
+    RestoredVolumeCreation(
+            MetadataRequests cluster,
+            Backup backup,
+            Backups.VolumeSettings saved,
+            RestoreOptions options,
+            Consumer<String> warnings) {
+        this.cluster = cluster;
+        this.backup = backup;
+        this.saved = saved;
+        this.options = options;
+        this.warnings = warnings;
+    }
+
+    VolumeRow run(String name, long sizeBytes) {
+        List<VolumePolicy> policies = policies();
+        if (backup.encrypted() && policies.getFirst().key().isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.INVALID,
+                    "volume '%s' was encrypted when it was saved: add --master-key FILE to encrypt the new one"
+                            .formatted(backup.volume()));
+        }
+        List<String> refusals = new ArrayList<>();
+        while (true) {
+            try {
+                VolumeRow volume = create(name, sizeBytes, policies.get(refusals.size()));
+                if (!refusals.isEmpty()) {
+                    warnings.accept(
+                            "volume '%s' does not have the saved placement (%s): when the cluster allows it, run 'ashlar volume set %s %s'"
+                                    .formatted(
+                                            name,
+                                            refusals.getFirst(),
+                                            name,
+                                            arguments(policies.getFirst())));
+                }
+                return volume;
+            } catch (StorageException e) {
+                refusals.add(String.valueOf(e.getMessage()));
+                if (!UNSUITABLE.contains(e.code()) || refusals.size() == policies.size()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /**
+     * Returns the policies to try, the closest first. The saved I/O limits would slow the restore,
+     * so {@link Inheritance} sets them afterwards.
+     */
+    private List<VolumePolicy> policies() {
+        VolumePolicy exact =
+                saved.policy().orElse(PolicyChange.DEFAULT).withLimits(VolumeLimits.NONE);
+        VolumePolicy anyClass = exact.withDeviceClass(Optional.empty());
+        VolumePolicy anywhere = anyClass.withStrictZones(false);
+        VolumePolicy fewer =
+                anywhere.withMirrors(Math.min(exact.mirrors(), PolicyChange.DEFAULT.mirrors()));
+        List<VolumePolicy> relaxed =
+                Stream.of(
+                                anyClass,
+                                exact.withStrictZones(false),
+                                anywhere,
+                                fewer,
+                                fewer.withMinCopies(1))
+                        .filter(policy -> !policy.equals(exact))
+                        .toList();
+        return Stream.of(
+                        Stream.of(exact),
+                        relaxed.stream().map(RestoredVolumeCreation::withAtLeastDefaultMirrors),
+                        relaxed.stream())
+                .flatMap(policies -> policies)
+                .map(options.policy())
+                .distinct()
+                .toList();
+    }
+
+    /** Fewer mirrors may have been enough only with the saved device class or zones. */
+    private static VolumePolicy withAtLeastDefaultMirrors(VolumePolicy policy) {
+        return policy.withMirrors(Math.max(policy.mirrors(), PolicyChange.DEFAULT.mirrors()));
+    }
+
+    private static String arguments(VolumePolicy policy) {
+        return "--mirrors %s --min-in-sync %s --min-copies %s --device-class %s --strict-zones=%s"
+                .formatted(
+                        policy.mirrors(),
+                        policy.minInSync(),
+                        policy.minCopies(),
+                        policy.deviceClass().map(DeviceClass::name).orElse("any"),
+                        policy.strictZones());
+    }
+
+    private VolumeRow create(String name, long sizeBytes, VolumePolicy policy) {
+        Map<String, String> labels = options.labels();
+        if (labels.containsKey(VolumeCompression.LABEL)
+                || VolumeCompression.of(saved.labels()) == VolumeCompression.OFF) {
+            return create(name, sizeBytes, policy, labels);
+        }
+        String obstacle = "it is encrypted";
+        if (policy.key().isEmpty()) {
+            try {
+                return create(
+                        name,
+                        sizeBytes,
+                        policy,
+                        VolumeCompression.addTo(labels, Optional.of("zstd")));
+            } catch (StorageException e) {
+                if (e.code() != ErrorCode.WRONG_VERSION) {
+                    throw e;
+                }
+                obstacle = String.valueOf(e.getMessage());
+            }
+        }
+        VolumeRow plain = create(name, sizeBytes, policy, labels);
+        warnings.accept("volume '%s' will not be compressed: %s".formatted(name, obstacle));
+        return plain;
+    }
+
+    private VolumeRow create(
+            String name, long sizeBytes, VolumePolicy policy, Map<String, String> labels) {
+        // A larger volume could need too many extents of the saved size.
+        long extentBytes = sizeBytes == backup.size() ? saved.extentBytes() : 0;
+        return new VolumeCreation(cluster, labels)
+                .create(
+                        name,
+                        sizeBytes,
+                        extentBytes,
+                        policy,
+                        options.blockBytes().orElse(saved.blockBytes()))
+                .volume();
+    }
+}

@@ -1,0 +1,127 @@
+package io.ashlar.ops.action.rewrite;
+
+import io.ashlar.common.config.ShellWord;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
+import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.RewriteSource;
+import io.ashlar.ops.action.BackupStoreAccess;
+import io.ashlar.ops.action.ClusterAccess;
+import io.ashlar.ops.action.VolumeExports;
+import io.ashlar.ops.backup.BackupHold;
+import io.ashlar.ops.backup.Hold;
+import io.ashlar.ops.backup.StoreActivity;
+import io.ashlar.ops.cluster.MetadataRequests;
+import io.ashlar.ops.tool.IfEnded;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Decides how long a restore holds its backup: for as long as its rewrite is recorded. */
+public final class RestoreHolds {
+    /** The rewrite has already ended, so its command must not wait long for the store. */
+    private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(15);
+
+    private RestoreHolds() {}
+
+    /** Runs a rewrite, and releases the hold afterwards unless the rewrite stays recorded. */
+    public static <R> R during(
+            ClusterAccess cluster, BackupHold hold, UUID id, Supplier<R> rewrite) {
+        try (hold) {
+            R result;
+            try (IfEnded _ = new IfEnded(() -> releaseUnlessRecorded(cluster, hold, id))) {
+                result = rewrite.get();
+            } catch (RuntimeException | OutOfMemoryError e) {
+                releaseUnlessRecorded(cluster, hold, id);
+                throw e;
+            }
+            hold.release();
+            return result;
+        }
+    }
+
+    /** If the metadata group does not answer, the hold stays. */
+    private static void releaseUnlessRecorded(ClusterAccess cluster, BackupHold hold, UUID id) {
+        try {
+            if (recorded(cluster).stream().noneMatch(row -> row.id().equals(id))) {
+                hold.release();
+            }
+        } catch (StorageException _) {
+            // 'ashlar backup release' releases it.
+        }
+    }
+
+    /** Returns the restores that have not ended. An earlier metadata leader records none. */
+    public static List<RewriteRow> recorded(MetadataRequests metadata) {
+        Query all = new Query.ListRewrites(Optional.empty(), Optional.empty());
+        return Rejections.ifSupported(() -> metadata.ask(all, Answer.Rewrites.class).rows())
+                .orElse(List.of())
+                .stream()
+                .filter(row -> row.source().kind() == RewriteSource.Kind.RESTORE)
+                .toList();
+    }
+
+    /** Releases the hold of a rewrite that has ended or was replaced, if it was a restore. */
+    public static void release(UUID id, RewriteSource source, Consumer<String> warnings) {
+        release(id, source, RELEASE_TIMEOUT, warnings);
+    }
+
+    public static void release(
+            UUID id, RewriteSource source, Duration timeout, Consumer<String> warnings) {
+        if (source.kind() != RewriteSource.Kind.RESTORE) {
+            return;
+        }
+        StoreActivity.current()
+                .change(() -> tryRelease(id, source, timeout))
+                .ifPresent(reason ->
+                        warnings.accept(
+                                "backup '%s' may still be held (%s): run 'ashlar backup release %s --store %s%s'"
+                                        .formatted(
+                                                source.name(),
+                                                reason,
+                                                id,
+                                                source.store().isEmpty()
+                                                        ? "STORE"
+                                                        : ShellWord.of(source.store()),
+                                                source.keyFile().isEmpty()
+                                                        ? ""
+                                                        : " --key "
+                                                                + ShellWord.of(source.keyFile()))));
+    }
+
+    /** Returns why the hold could not be released, if so. */
+    private static Optional<String> tryRelease(UUID id, RewriteSource source, Duration timeout) {
+        String volume = VolumeExports.parseSnapshotName(source.name()).volume();
+        FutureTask<List<Hold>> release =
+                new FutureTask<>(() ->
+                        BackupStoreAccess.of(source)
+                                .use(_ -> {}, backups -> backups.release(volume, id)));
+        Thread.ofVirtual().name("release-hold").start(release);
+        try {
+            release.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return Optional.empty();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof StorageException failure) {
+                return Optional.of(String.valueOf(failure.getMessage()));
+            }
+            throw new IllegalStateException(e.getCause());
+        } catch (TimeoutException _) {
+            return Optional.of(
+                    "the store has not answered within %d s".formatted(timeout.toSeconds()));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return Optional.of("the command was interrupted");
+        } finally {
+            release.cancel(true);
+        }
+    }
+}

@@ -1,0 +1,234 @@
+package io.ashlar.ops.action.rewrite;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.PublishedName;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.RewriteProgress;
+import io.ashlar.metadata.model.RewriteProgress.Phase;
+import io.ashlar.metadata.model.RewriteProgress.Undo;
+import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.Utf8;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.action.ClusterAccess;
+import io.ashlar.ops.action.Heartbeats;
+import io.ashlar.ops.backup.ExtentBytes;
+import io.ashlar.ops.cluster.Answers;
+import io.ashlar.ops.cluster.MetadataRequests;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * One attempt at a rewrite, as the mapping tables record it. It sends heartbeats until it is
+ * closed. While the cluster runs an earlier version, nothing can be recorded, and the steps that
+ * need the tables do nothing. Thread-safe.
+ */
+final class RewriteAttempt implements AutoCloseable {
+
+    private static final int MAX_FAILURE = 500;
+
+    private final ClusterAccess cluster;
+    private final VolumeRow volume;
+    private final RewriteRow row;
+    private final long publication;
+    private final Optional<Heartbeats> heartbeats;
+
+    /**
+     * The state that the group has accepted. Reports are sent under this object's lock, so that
+     * none overtakes another.
+     */
+    private RewriteProgress accepted;
+
+    private long version;
+    private volatile ExtentBytes written;
+
+    private RewriteAttempt(
+            ClusterAccess cluster, VolumeRow volume, RewriteRow row, long publication) {
+        this.cluster = cluster;
+        this.volume = volume;
+        this.row = row;
+        this.publication = publication;
+        this.accepted = row.progress();
+        this.written = new ExtentBytes(volume, accepted.written());
+        this.heartbeats =
+                publication == 0
+                        ? Optional.empty()
+                        : Optional.of(new Heartbeats(cluster, this::report));
+    }
+
+    /**
+     * Starts an attempt.
+     *
+     * @param volume the volume as the caller has read it. The attempt is refused if another has
+     *     started or ended since
+     * @param takeOver whether to take over from an attempt that still runs
+     */
+    static RewriteAttempt start(
+            ClusterAccess cluster,
+            VolumeRow volume,
+            RewriteRow wanted,
+            boolean takeOver,
+            Consumer<String> warnings) {
+        long changes = volume.publications().changes();
+        Command command = new Command.StartRewrite(wanted, changes, takeOver);
+        RewriteRow row;
+        try {
+            row =
+                    Heartbeats.outwait(() ->
+                                    Answers.retryWhileUnavailable(
+                                            () -> cluster.submit(command, Answer.Rewrites.class)))
+                            .rows()
+                            .getFirst();
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.WRONG_VERSION || RewriteRow.describe(volume).isPresent()) {
+                throw e;
+            }
+            warnings.accept(
+                    "the %s cannot be recorded (%s): make sure that nothing uses, snapshots or backs up volume '%s' until it has ended"
+                            .formatted(
+                                    wanted.source().kind().word(), e.getMessage(), volume.name()));
+            return new RewriteAttempt(cluster, volume, wanted, 0);
+        }
+        // The volume may have grown before the start. From now on it cannot.
+        VolumeRow now =
+                Answers.retryWhileUnavailable(() ->
+                                cluster.ask(new Query.ReadVolume(volume.id()), Answer.Volume.class))
+                        .view()
+                        .volume();
+        return new RewriteAttempt(cluster, now, row, changes + 1);
+    }
+
+    VolumeRow volume() {
+        return volume;
+    }
+
+    /** The row at the start of this attempt. */
+    RewriteRow row() {
+        return row;
+    }
+
+    boolean recorded() {
+        return publication != 0;
+    }
+
+    /** The export name under which only this attempt can attach the volume. */
+    String exportName() {
+        return recorded()
+                ? new PublishedName(volume.name(), publication).toString()
+                : volume.name();
+    }
+
+    /** The bytes that are stored and that no snapshot shares. Heartbeats report them. */
+    ExtentBytes written() {
+        return written;
+    }
+
+    synchronized ExtentBytes reserved() {
+        return new ExtentBytes(volume, accepted.reserved());
+    }
+
+    void setWritten(ExtentBytes bytes) {
+        written = bytes;
+    }
+
+    /**
+     * Reserves space, and records that writing begins.
+     *
+     * @param freed the part of {@code needed} that the rewrite frees by replacing data
+     * @throws StorageException {@code NO_SPACE} if a device has no room
+     */
+    synchronized void begin(Undo undo, ExtentBytes needed, ExtentBytes freed) {
+        List<Long> required = needed.minus(freed).toList();
+        // The second check sees the reservation of a rewrite that passed its first at the same
+        // time.
+        for (Phase phase : List.of(accepted.phase(), Phase.WRITING)) {
+            change(
+                    new RewriteProgress(
+                            ++version, phase, undo, needed.toList(), freed.toList(), ""),
+                    required);
+            written = freed;
+        }
+    }
+
+    /** Records a phase, and keeps the reservation of an earlier attempt. */
+    synchronized void resume(Phase phase) {
+        change(current(phase, ""), List.of());
+    }
+
+    /** Reports the written bytes at once. */
+    synchronized void reportNow() {
+        resume(accepted.phase());
+    }
+
+    private void change(RewriteProgress next, List<Long> required) {
+        Answers.retryWhileUnavailable(() -> send(cluster, next, required));
+    }
+
+    private synchronized void report(MetadataRequests metadata) {
+        send(metadata, current(accepted.phase(), accepted.failure()), List.of());
+    }
+
+    private RewriteProgress current(Phase phase, String failure) {
+        List<Long> reserved = accepted.reserved();
+        return new RewriteProgress(
+                ++version,
+                phase,
+                accepted.undo(),
+                reserved,
+                written.toList().subList(0, reserved.size()),
+                failure);
+    }
+
+    private RewriteProgress send(
+            MetadataRequests metadata, RewriteProgress next, List<Long> required) {
+        if (recorded()) {
+            metadata.submit(
+                    new Command.UpdateRewrite(volume.id(), row.attempt(), next, required),
+                    Answer.Done.class);
+        }
+        accepted = next;
+        return next;
+    }
+
+    /**
+     * Records why this attempt stops, so that the next one need not wait for its heartbeats to time
+     * out.
+     *
+     * @return the refusal if another command has taken the rewrite over
+     */
+    Optional<StorageException> stop(String reason) {
+        close();
+        try {
+            synchronized (this) {
+                send(
+                        cluster,
+                        current(
+                                accepted.phase(),
+                                Utf8.oneLine(reason.isBlank() ? "it failed" : reason, MAX_FAILURE)),
+                        List.of());
+            }
+            return Optional.empty();
+        } catch (StorageException e) {
+            return Optional.of(e).filter(_ -> e.code() == ErrorCode.FENCED);
+        }
+    }
+
+    /** Ends the rewrite. The caller must have flushed its writes. */
+    void end(RewriteRow.End end) {
+        if (recorded()) {
+            Answers.retryWhileUnavailable(() ->
+                    cluster.submit(
+                            new Command.EndRewrite(volume.id(), row.attempt(), end),
+                            Answer.Done.class));
+        }
+        close();
+    }
+
+    @Override
+    public void close() {
+        heartbeats.ifPresent(Heartbeats::close);
+    }
+}

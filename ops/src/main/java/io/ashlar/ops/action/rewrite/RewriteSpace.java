@@ -1,0 +1,252 @@
+package io.ashlar.ops.action.rewrite;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.RewriteProgress.Undo;
+import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.RewriteSource;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.ServerReport.DeviceSpace;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.SpaceLimits;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeUsage;
+import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.action.ClusterAccess;
+import io.ashlar.ops.action.SpaceQueries;
+import io.ashlar.ops.action.VolumeExports;
+import io.ashlar.ops.attach.BulkClient;
+import io.ashlar.ops.backup.ExtentBytes;
+import io.ashlar.ops.backup.SnapshotCopy;
+import io.ashlar.ops.backup.SnapshotSource;
+import io.ashlar.ops.backup.StoredBytes;
+import io.ashlar.ops.cluster.Answers;
+import io.ashlar.ops.cluster.Polling;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Reserves the space of a rewrite before its first write. It asks for an upper bound of what the
+ * rewrite stores, less a lower bound of what it frees. The first bounds come from block maps. Only
+ * if they do not fit is the data read, to count its {@link StoredBytes}.
+ */
+final class RewriteSpace {
+
+    /**
+     * A refusal stands once the free space has not grown for this long. Servers look for deleted
+     * mirrors every 5 s.
+     */
+    private static final Duration STEADY = Duration.ofSeconds(8);
+
+    /** The longest wait for devices that are compressing or reclaiming data. */
+    private static final Duration GROWTH_TIMEOUT = Duration.ofMinutes(1);
+
+    /** The feature level from which a server keeps a reservation in compressed bytes. */
+    private static final int SERVER_LEVEL = 9;
+
+    private final ClusterAccess cluster;
+    private final RewriteAttempt attempt;
+    private final RewriteTarget target;
+    private final VolumeRow volume;
+    private final Undo undo;
+    private final long end;
+
+    /** The rewrite replaces the data below the offset {@code end}. */
+    RewriteSpace(
+            ClusterAccess cluster,
+            RewriteAttempt attempt,
+            RewriteTarget target,
+            Undo undo,
+            long end) {
+        this.cluster = cluster;
+        this.attempt = attempt;
+        this.target = target;
+        this.volume = target.volume();
+        this.undo = undo;
+        this.end = end;
+    }
+
+    /** Returns what a user can do about a rewrite without room. */
+    static String remedy(RewriteRow row, VolumeRow volume) {
+        if (row.source().kind() == RewriteSource.Kind.REVERT) {
+            return "free space, or clone the snapshot instead";
+        }
+        Undo wanted = row.progress().undo();
+        String remedy =
+                wanted == Undo.SNAPSHOT
+                        ? "free space, or add --no-snapshot to replace the old content without a way back"
+                        : "free space, or add a device";
+        if (StoredBytes.compresses(volume) || volume.policy().key().isPresent()) {
+            return remedy;
+        }
+        return remedy
+                + "; data that compresses needs less "
+                + (wanted == Undo.DELETION
+                        ? "with --compression=zstd"
+                        : "after 'ashlar volume set %s --compression zstd'"
+                                .formatted(volume.name()));
+    }
+
+    /**
+     * Reserves the space, and records that writing begins.
+     *
+     * @throws StorageException {@code NO_SPACE} if a device has no room
+     */
+    void reserve(RewriteContent content, Optional<SnapshotSource> previous) {
+        Set<DeviceId> devices =
+                view().locations().values().stream()
+                        .map(LocationRow::device)
+                        .collect(Collectors.toSet());
+        ExtentBytes needed = content.space(volume, previous);
+        ExtentBytes replaced =
+                attempt.row().progress().mixed()
+                        ? attempt.written()
+                        : unshared((_, ranges) -> ExtentBytes.ofData(volume, ranges));
+        long saved = replaced.total() == 0 ? 0 : maxSavedBytes();
+        ExtentBytes freed = replaced.minusInEach(saved);
+        long plainBytes = needed.total();
+        // A device that learns of a reservation late counts the writes until then twice.
+        boolean tight =
+                spaces(devices).stream().anyMatch(space -> space.freeBytes() < 3 * plainBytes);
+        if (tryToBegin(needed, freed)) {
+            target.countPlain();
+        } else {
+            if (!StoredBytes.compresses(volume) || keepCompressedSizes(devices)) {
+                needed = content.exactSpace(volume, previous).orElse(needed);
+            }
+            if (saved > 0) {
+                freed =
+                        freed.combine(
+                                unshared((source, ranges) ->
+                                        StoredBytes.atLeast(volume).read(source, ranges)),
+                                Math::max);
+            }
+            beginWhileSpaceGrows(devices, needed, freed);
+        }
+        if (tight) {
+            target.awaitReservation();
+        }
+    }
+
+    private boolean tryToBegin(ExtentBytes needed, ExtentBytes freed) {
+        cluster.checkNotCancelled();
+        try {
+            attempt.begin(undo, needed, freed);
+            return true;
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.NO_SPACE) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    /**
+     * The space of data that was just deleted, or is being compressed, is reported with a delay.
+     */
+    private void beginWhileSpaceGrows(
+            Set<DeviceId> devices, ExtentBytes needed, ExtentBytes freed) {
+        Polling all = new Polling();
+        Polling sinceGrowth = new Polling();
+        long before = 0;
+        while (!sinceGrowth.exceeds(STEADY) && !all.exceeds(GROWTH_TIMEOUT)) {
+            if (tryToBegin(needed, freed)) {
+                return;
+            }
+            all.pause();
+            long free = spaces(devices).stream().mapToLong(DeviceSpace::freeBytes).sum();
+            if (free > before + SpaceLimits.FULL_BYTES) {
+                sinceGrowth = new Polling();
+            }
+            before = free;
+        }
+        attempt.begin(undo, needed, freed);
+    }
+
+    private boolean keepCompressedSizes(Set<DeviceId> devices) {
+        return reports()
+                .filter(report -> report.abilities() < SERVER_LEVEL)
+                .flatMap(report -> report.devices().stream())
+                .noneMatch(space -> devices.contains(space.device()));
+    }
+
+    private Stream<ServerReport> reports() {
+        return Answers.retryWhileUnavailable(
+                () -> cluster.ask(new Query.ListServers(true), Answer.Servers.class))
+                .reports()
+                .values()
+                .stream();
+    }
+
+    private List<DeviceSpace> spaces(Set<DeviceId> devices) {
+        return reports()
+                .flatMap(report -> report.devices().stream())
+                .filter(space -> devices.contains(space.device()))
+                .toList();
+    }
+
+    /**
+     * Returns an upper bound of what compression saves in any mirror. The devices' reports decide,
+     * because a volume without the setting may have compressed blocks.
+     */
+    private long maxSavedBytes() {
+        if (volume.policy().key().isPresent()) {
+            return 0;
+        }
+        if (StoredBytes.compresses(volume)) {
+            return Long.MAX_VALUE; // the saving may have grown since the last report
+        }
+        Polling polling = new Polling();
+        while (true) {
+            List<VolumeUsage> usage =
+                    cluster.withClient(
+                            metadata -> SpaceQueries.volumes(metadata, List.of(volume.id())));
+            Optional<VolumeUsage.Bytes> bytes =
+                    usage.stream().findFirst().flatMap(VolumeUsage::bytes);
+            if (usage.isEmpty() || bytes.isPresent() || polling.exceeds(STEADY)) {
+                return bytes.map(VolumeUsage.Bytes::saved).orElse(Long.MAX_VALUE);
+            }
+            polling.pause(); // a new leader has no sizes yet
+        }
+    }
+
+    /**
+     * Returns a lower bound of the replaced data that no snapshot shares. A block that any snapshot
+     * shares is in the newest.
+     */
+    private ExtentBytes unshared(
+            BiFunction<Supplier<BulkClient>, SnapshotCopy.Ranges, ExtentBytes> count) {
+        if (undo != Undo.NONE && !attempt.row().progress().mixed()) {
+            return new ExtentBytes(volume);
+        }
+        List<SnapshotRow> snapshots = view().snapshots();
+        if (volume.origin().isPresent()
+                || (!snapshots.isEmpty()
+                        && (snapshots.getLast().deleted() || !snapshots.getLast().taken()))) {
+            return new ExtentBytes(volume);
+        }
+        ExtentBytes current =
+                count.apply(
+                        () -> BulkClient.attach(target.export(), List.of()),
+                        SnapshotCopy.allocated(target.export(), end));
+        if (snapshots.isEmpty()) {
+            return current;
+        }
+        SnapshotSource newest = new VolumeExports(cluster).source(volume.name());
+        return current.minus(count.apply(newest::open, SnapshotCopy.allocated(newest, end)));
+    }
+
+    private VolumeView view() {
+        return Answers.retryWhileUnavailable(() -> cluster.volume(volume.name(), volume.id()));
+    }
+}

@@ -1,0 +1,283 @@
+package io.ashlar.ops.action.server;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
+import io.ashlar.metadata.model.KnownPaths;
+import io.ashlar.metadata.model.MaintenanceWindow.Check;
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.ServerState;
+import io.ashlar.metadata.raft.PeerState;
+import io.ashlar.metadata.raft.PeerSurvey;
+import io.ashlar.metadata.raft.Strength;
+import io.ashlar.ops.action.volume.BlockedCopies;
+import io.ashlar.ops.cluster.Answers;
+import io.ashlar.ops.cluster.MetadataRequests;
+import io.ashlar.ops.cluster.Polling;
+import io.ashlar.ops.report.MaintenanceReport;
+import io.ashlar.ops.report.Warning;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Takes a server into maintenance mode before a reboot, and out of it afterwards. Each operation
+ * returns only when the next step is safe, and may be repeated.
+ */
+public final class ServerMaintenance {
+
+    /** The most volumes that a message names. */
+    private static final int MAX_NAMED = 10;
+
+    /** The kind of the warning that a last path cannot be ruled out. */
+    private static final String PATHS_UNKNOWN = "host-paths-unknown";
+
+    /** The longest wait for NVMe hosts. The leader stops expecting them before it is over. */
+    private static final Duration RECONNECT_TIMEOUT = KnownPaths.GRACE_PERIOD.multipliedBy(2);
+
+    /** How long to wait for the metadata peers' states. Only a frozen peer uses all of it. */
+    private static final long PEER_TIMEOUT_SECONDS = 5;
+
+    private final MetadataRequests metadata;
+    private final ServerId server;
+    private final Duration timeout;
+    private final Polling polling = new Polling();
+
+    /** Prepares one operation, which waits at most {@code timeout} in total. */
+    public ServerMaintenance(MetadataRequests metadata, ServerId server, Duration timeout) {
+        this.metadata = metadata;
+        this.server = server;
+        this.timeout = timeout;
+    }
+
+    /** Waits for a probe of the metadata peers, and returns the states of the group's members. */
+    public static List<PeerState> memberStates(PeerSurvey survey, MetadataRequests metadata) {
+        List<String> members =
+                metadata.ask(new Query.ShowStatus(true), Answer.Status.class).peers();
+        var _ =
+                survey.over()
+                        .completeOnTimeout(false, PEER_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                        .join();
+        return survey.peers().stream()
+                .filter(peer ->
+                        members.stream().anyMatch(name -> name.endsWith("@" + peer.address())))
+                .toList();
+    }
+
+    /**
+     * Enters maintenance mode, and waits until the server has handed its leases over.
+     *
+     * @param peers the states of the metadata peers; empty if they are unknown
+     */
+    public MaintenanceReport enter(Duration duration, Check check, List<PeerState> peers) {
+        List<Warning> warnings = checkMetadataPeers(status().server(), check, peers);
+        submit(new Command.EnterMaintenance(server, duration, check));
+        Answer.MaintenanceStatus status =
+                await(now ->
+                        !now.server().inMaintenance()
+                                || (now.leases().isEmpty() && now.risk().isEmpty()));
+        if (!status.server().inMaintenance()) {
+            throw new StorageException(
+                    ErrorCode.CONFLICT,
+                    "the maintenance mode of server '%s' expired or was ended meanwhile: do not stop the server"
+                            .formatted(server));
+        }
+        if (!status.leases().isEmpty() || !status.risk().isEmpty()) {
+            String obstacle =
+                    status.risk().isEmpty()
+                            ? "it still coordinates " + names(status.leases())
+                            : status.risk();
+            throw new StorageException(
+                    ErrorCode.UNAVAILABLE,
+                    "server '%1$s' is in maintenance mode, but cannot be stopped yet: %2$s; repeat the command, or cancel with 'ashlar server maintenance exit %1$s'"
+                            .formatted(server, obstacle));
+        }
+        return MaintenanceReport.of(
+                status,
+                Stream.concat(warnings.stream(), unknownPaths(status.server()).stream()).toList());
+    }
+
+    /** An earlier version reports no paths, and its upgrade must be possible nevertheless. */
+    private Optional<Warning> unknownPaths(ServerRow row) {
+        if (row.nvme().isEmpty()) {
+            return Optional.empty();
+        }
+        String outdated =
+                paths().map(known ->
+                                known.unchecked().stream()
+                                        .map(ServerId::name)
+                                        .collect(Collectors.joining(", ")))
+                        .orElse("the metadata leader");
+        return outdated.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        new Warning(
+                                PATHS_UNKNOWN,
+                                server.name(),
+                                "server '%s' may have the last path of an NVMe host, which an earlier version on %s does not report: check with 'nvme list-subsys' on the hosts before you stop it"
+                                        .formatted(server, outdated)));
+    }
+
+    /**
+     * Waits for the NVMe hosts to reconnect, so that the next server is not refused. A host that
+     * does not come is only a warning: the next server is refused if it has that host's last path.
+     */
+    private List<Warning> awaitHosts(ServerRow row) {
+        if (row.nvme().isEmpty()) {
+            return List.of();
+        }
+        Polling reconnect = new Polling();
+        Optional<Answer.ServerPaths> paths = paths();
+        while (paths.filter(Answer.ServerPaths::connecting).isPresent()
+                && !polling.exceeds(timeout)
+                && !reconnect.exceeds(RECONNECT_TIMEOUT)) {
+            reconnect.pause();
+            paths = paths();
+        }
+        List<String> messages = new ArrayList<>();
+        paths.ifPresent(known -> messages.addAll(known.missing()));
+        if (paths.filter(Answer.ServerPaths::connecting).isPresent()) {
+            messages.add(
+                    "not all NVMe hosts have connected to server '%s' yet: see 'ashlar status' in a minute"
+                            .formatted(server));
+        }
+        return messages.stream()
+                .map(message -> new Warning(Problem.HOST_PATHS, server.name(), message))
+                .toList();
+    }
+
+    /** Empty if the leader runs an earlier version. */
+    private Optional<Answer.ServerPaths> paths() {
+        return Rejections.ifSupported(() ->
+                Answers.retryWhileUnavailable(() ->
+                        metadata.ask(new Query.ShowServerPaths(server), Answer.ServerPaths.class)));
+    }
+
+    /**
+     * Refuses to stop a machine whose metadata peer is needed for the quorum. A machine can have
+     * several addresses, so if no peer has the server's, the result is a warning.
+     */
+    private List<Warning> checkMetadataPeers(ServerRow row, Check check, List<PeerState> peers) {
+        List<HostPort> down =
+                peers.stream().filter(peer -> !votes(peer)).map(PeerState::address).toList();
+        if (down.isEmpty() || new Strength(peers.size(), down).spare() > 0) {
+            return List.of();
+        }
+        String risk =
+                "the metadata group loses its quorum if one more peer stops, because these peers are down: "
+                        + down.stream().map(HostPort::toString).collect(Collectors.joining(", "));
+        if (check != Check.NONE
+                && peers.stream()
+                        .anyMatch(peer ->
+                                votes(peer)
+                                        && peer.address()
+                                                .host()
+                                                .equals(row.peerAddress().host()))) {
+            throw new StorageException(
+                    ErrorCode.CONFLICT,
+                    "server '%s' shares its machine with a metadata peer, and %s; start them first, or skip the check with --force"
+                            .formatted(server, risk));
+        }
+        return List.of(new Warning(Problem.PEERS, server.name(), risk));
+    }
+
+    /** A peer that has not answered yet is assumed to vote. */
+    private static boolean votes(PeerState peer) {
+        return switch (peer.role()) {
+            case LEADER, FOLLOWER, BUSY -> true;
+            case NEW, SILENT, REFUSING, UNREACHABLE -> false;
+        };
+    }
+
+    /**
+     * Waits for the server to return, ends maintenance mode, and waits until its mirrors are in
+     * sync and its NVMe hosts have reconnected. Ending the mode any earlier would start the repair
+     * of a server that is still booting.
+     */
+    public MaintenanceReport exit() {
+        Answer.MaintenanceStatus status = await(ServerMaintenance::alive);
+        if (!alive(status)) {
+            throw new StorageException(
+                    ErrorCode.UNAVAILABLE,
+                    "server '%s' is still down, so nothing was changed: start it and repeat the command, or use --no-wait if it will not return"
+                            .formatted(server));
+        }
+        submit(new Command.ExitMaintenance(server));
+        status = await(this::inSync);
+        if (!alive(status)) {
+            throw notInSync("it is down again");
+        }
+        if (!status.failed().isEmpty()) {
+            throw notInSync("a failed device holds mirrors of " + names(status.failed()));
+        }
+        if (!status.resyncing().isEmpty()) {
+            throw notInSync("it is still resyncing " + names(status.resyncing()));
+        }
+        return MaintenanceReport.of(status, awaitHosts(status.server()));
+    }
+
+    /** Throws if a resync that it waits for cannot finish. */
+    private boolean inSync(Answer.MaintenanceStatus status) {
+        if (!status.resyncing().isEmpty()) {
+            BlockedCopies.read(metadata).checkResyncs(at -> at.server().equals(server));
+        }
+        return alive(status) && status.resyncing().isEmpty();
+    }
+
+    /** Ends maintenance mode, whatever the server's state. */
+    public MaintenanceReport exitWithoutWaiting() {
+        submit(new Command.ExitMaintenance(server));
+        return MaintenanceReport.of(status(), List.of());
+    }
+
+    private StorageException notInSync(String obstacle) {
+        return new StorageException(
+                ErrorCode.UNAVAILABLE,
+                "server '%1$s' has left maintenance mode, but %2$s: see 'ashlar explain %1$s', and repeat the command before you stop another server"
+                        .formatted(server, obstacle));
+    }
+
+    private static boolean alive(Answer.MaintenanceStatus status) {
+        return status.server().state() == ServerState.ALIVE;
+    }
+
+    private static String names(List<String> volumes) {
+        String more =
+                volumes.size() > MAX_NAMED ? " and " + (volumes.size() - MAX_NAMED) + " more" : "";
+        return (volumes.size() == 1 ? "volume " : "volumes ")
+                + volumes.stream().limit(MAX_NAMED).collect(Collectors.joining(", "))
+                + more;
+    }
+
+    /** Polls until the condition holds or the time is up, and returns the last status. */
+    private Answer.MaintenanceStatus await(Predicate<Answer.MaintenanceStatus> done) {
+
+        Answer.MaintenanceStatus status = status();
+        while (!done.test(status) && !polling.exceeds(timeout)) {
+            polling.pause();
+            status = status();
+        }
+        return status;
+    }
+
+    /** Retries, because the metadata leader may be on the machine that reboots. */
+    private Answer.MaintenanceStatus status() {
+        return Answers.retryWhileUnavailable(() ->
+                metadata.ask(new Query.ShowMaintenance(server), Answer.MaintenanceStatus.class));
+    }
+
+    private void submit(Command command) {
+        Answers.retryWhileUnavailable(() -> metadata.submit(command, Answer.Done.class));
+    }
+}

@@ -1,0 +1,113 @@
+package io.ashlar.ops.action.volume;
+
+import io.ashlar.common.config.ShellWord;
+import io.ashlar.metadata.model.BackupTask;
+import io.ashlar.metadata.model.Labels;
+import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.ScheduleSettings;
+import io.ashlar.metadata.model.VolumeLimits;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.cluster.MetadataRequests;
+import java.time.LocalTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** Tells the user what a copy of a volume lacks of its original, and how to set it. */
+public final class CopyWarnings {
+    private final String copy;
+    private final String original;
+    private final Consumer<String> warnings;
+
+    public CopyWarnings(String copy, String original, Consumer<String> warnings) {
+        this.copy = copy;
+        this.original = original;
+        this.warnings = warnings;
+    }
+
+    /**
+     * Returns the warnings for a new clone, which has neither the labels nor the schedules of its
+     * parent.
+     */
+    public static List<String> ofClone(MetadataRequests metadata, VolumeRow parent, String clone) {
+        List<String> all = new ArrayList<>();
+        CopyWarnings lacks = new CopyWarnings(clone, parent.name(), all::add);
+        String reason = "it is a clone";
+        lacks.labels(Labels.ofUsers(parent.labels()), reason);
+        metadata.schedulesOf(parent.id()).forEach(row -> lacks.schedule(row.settings(), reason));
+        return all;
+    }
+
+    public void labels(Map<String, String> labels, String reason) {
+        if (!labels.isEmpty()) {
+            String words =
+                    labels.entrySet().stream()
+                            .map(label -> ShellWord.of(label.getKey() + "=" + label.getValue()))
+                            .collect(Collectors.joining(" "));
+            warn("the labels", reason, "volume label " + copy + " " + words);
+        }
+    }
+
+    public void identity(String reason) {
+        warnings.accept(
+                "volume '%s' does not have the NVMe UUID of the original '%s' (%s), so hosts find it under another path in /dev/disk/by-id"
+                        .formatted(copy, original, reason));
+    }
+
+    public void protection(String reason) {
+        warn("the delete protection", reason, "volume protect " + copy);
+    }
+
+    public void limits(VolumeLimits limits, String reason) {
+        warn(
+                "the I/O limits",
+                reason,
+                "volume set %s --iops %s --bandwidth %s --burst %s"
+                        .formatted(
+                                copy,
+                                limits.iops(),
+                                limits.bytesPerSecond(),
+                                limits.burst().toSeconds()));
+    }
+
+    public void schedule(ScheduleSettings settings, String reason) {
+        String kind = settings.backup().isPresent() ? "backup schedule" : "snapshot schedule";
+        Recurrence times = settings.recurrence();
+        warn(
+                "a " + kind,
+                reason,
+                "%s %s --every %s".formatted(kind, copy, times.every())
+                        + (times.atSeconds() == 0
+                                ? ""
+                                : " --at " + LocalTime.ofSecondOfDay(times.atSeconds()))
+                        + count("--keep", settings.keep())
+                        + settings.backup().map(CopyWarnings::arguments).orElse("")
+                        + settings.drillEvery()
+                                .map(period -> " --drill-every " + period)
+                                .orElse(""));
+    }
+
+    private static String arguments(BackupTask task) {
+        BackupTask.Keep keep = task.keep();
+        return " --store "
+                + ShellWord.of(task.store())
+                + (task.keyFile().isEmpty() ? "" : " --key " + ShellWord.of(task.keyFile()))
+                + count("--keep", keep.last())
+                + count("--keep-hourly", keep.hourly())
+                + count("--keep-daily", keep.daily())
+                + count("--keep-weekly", keep.weekly())
+                + count("--keep-monthly", keep.monthly());
+    }
+
+    private static String count(String option, int count) {
+        return count == 0 ? "" : " " + option + " " + count;
+    }
+
+    private void warn(String what, String reason, String command) {
+        warnings.accept(
+                "volume '%s' does not have %s of the original '%s' (%s); if needed, run: ashlar %s"
+                        .formatted(copy, what, original, reason, command));
+    }
+}

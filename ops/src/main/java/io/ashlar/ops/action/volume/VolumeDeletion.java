@@ -1,0 +1,124 @@
+package io.ashlar.ops.action.volume;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Command.DeleteVolume;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
+import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.VolumeContent;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.action.Heartbeats;
+import io.ashlar.ops.action.rewrite.RestoreHolds;
+import io.ashlar.ops.cluster.Answers;
+import io.ashlar.ops.cluster.MetadataRequests;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Deletes a volume, retrying for a few seconds while it is in use. The retries let a script delete
+ * a volume right after detaching it: a server keeps the volume's lease briefly after the last
+ * client detaches, in case the client returns.
+ */
+public final class VolumeDeletion {
+
+    /**
+     * The number of attempts, which take about 3 s in total. A lease ends 1 s after its last client
+     * has left.
+     */
+    private static final int ATTEMPTS = 30;
+
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
+    private final MetadataClient metadata;
+    private final Runnable pause;
+
+    public VolumeDeletion(MetadataClient metadata) {
+        this(metadata, () -> LockSupport.parkNanos(RETRY_DELAY.toNanos()));
+    }
+
+    /** Lets tests replace the delay between attempts. */
+    VolumeDeletion(MetadataClient metadata, Runnable pause) {
+        this.metadata = metadata;
+        this.pause = pause;
+    }
+
+    /**
+     * Deletes the volume. That ends its restore, if it has one, and releases the hold on the
+     * backup.
+     *
+     * @throws StorageException {@code IN_USE} if clients stay attached
+     */
+    public Answer.Done run(DeleteVolume command, Consumer<String> warnings) {
+        return run(command, /* permanently= */ false, warnings);
+    }
+
+    /** Like {@link #run(DeleteVolume, Consumer)}, and can skip the undelete period. */
+    public Answer.Done run(DeleteVolume command, boolean permanently, Consumer<String> warnings) {
+        Function<Command, Answer.Done> submit =
+                each -> Heartbeats.outwait(() -> Answers.expect(submit(each), Answer.Done.class));
+        Optional<RewriteRow> restore = restoreOf(command.name());
+        Answer.Done done = permanently ? permanently(command, submit) : submit.apply(command);
+        restore.ifPresent(row -> RestoreHolds.release(row.id(), row.source(), warnings));
+        return done;
+    }
+
+    /**
+     * Deletes a volume that an operation has created and no user has received. It is not kept for
+     * the undelete period.
+     */
+    public static void discard(MetadataRequests metadata, DeleteVolume command) {
+        permanently(command, each -> metadata.submit(each, Answer.Done.class));
+    }
+
+    /** A leader of an earlier version deletes every volume permanently. */
+    private static Answer.Done permanently(
+            DeleteVolume command, Function<Command, Answer.Done> submit) {
+        return Rejections.ifSupported(() -> submit.apply(new Command.DeletePermanently(command)))
+                .orElseGet(() -> submit.apply(command));
+    }
+
+    /** Whether a volume has delete protection. */
+    public static boolean isProtected(MetadataRequests metadata, VolumeId volume) {
+        return Rejections.ifSupported(() ->
+                        metadata.ask(new Query.ShowContents(List.of(volume)), Answer.Contents.class)
+                                .volumes())
+                .orElse(List.of())
+                .stream()
+                .anyMatch(VolumeContent::deleteProtection);
+    }
+
+    private Optional<RewriteRow> restoreOf(String name) {
+        MetadataRequests requests = MetadataRequests.over(metadata);
+        List<RewriteRow> restores = RestoreHolds.recorded(requests);
+        Optional<VolumeId> volume =
+                restores.isEmpty()
+                        ? Optional.empty()
+                        : requests.findVolume(name).map(VolumeRow::id);
+        return restores.stream()
+                .filter(row -> volume.equals(Optional.of(row.volume())))
+                .findFirst();
+    }
+
+    /** Retries while the volume is in use, and returns the last answer. */
+    Answer submit(Command command) {
+        Answer answer = metadata.submit(command);
+        for (int i = 1; i < ATTEMPTS && inUse(answer); i++) {
+            pause.run();
+            answer = metadata.submit(command);
+        }
+        return answer;
+    }
+
+    private static boolean inUse(Answer answer) {
+        return answer instanceof Answer.Rejected(ErrorCode code, String _)
+                && code == ErrorCode.IN_USE;
+    }
+}

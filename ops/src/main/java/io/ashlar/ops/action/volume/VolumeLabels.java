@@ -1,0 +1,74 @@
+package io.ashlar.ops.action.volume;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
+import io.ashlar.metadata.api.VolumePages;
+import io.ashlar.metadata.model.VolumeCompression;
+import io.ashlar.metadata.model.VolumeHealth;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.cluster.Answers;
+import io.ashlar.ops.cluster.MetadataRequests;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Changes the labels of volumes, and finds volumes by them. */
+public final class VolumeLabels {
+    private final MetadataClient metadata;
+
+    public VolumeLabels(MetadataClient metadata) {
+        this.metadata = metadata;
+    }
+
+    /** Sets some labels and removes others, atomically. */
+    public VolumeView run(String volume, Map<String, String> set, Set<String> remove) {
+        requireSupport(MetadataRequests.over(metadata), set);
+        return Answers.volume(metadata.submit(new Command.SetLabels(volume, set, remove)));
+    }
+
+    /** Turns compression on or off. */
+    public VolumeView compress(String volume, String setting) {
+        return run(volume, VolumeCompression.addTo(Map.of(), Optional.of(setting)), Set.of());
+    }
+
+    /** Refuses compression if the leader would store it as an ordinary label. */
+    static void requireSupport(MetadataRequests metadata, Map<String, String> labels) {
+        if (VolumeCompression.of(labels) == VolumeCompression.ZSTD
+                && Rejections.ifSupported(() ->
+                                metadata.ask(
+                                        new Query.ShowCompression(List.of()),
+                                        Answer.CompressedVolumes.class))
+                        .isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.WRONG_VERSION,
+                    "the metadata group runs a version without compression: upgrade it");
+        }
+    }
+
+    /** Returns a reader that lists only the volumes that have all these labels. */
+    public VolumePages having(Map<String, String> labels) {
+        return new VolumePages(
+                query -> having(labels, Answers.expect(metadata.ask(query), Answer.Volumes.class)));
+    }
+
+    private static Answer.Volumes having(Map<String, String> labels, Answer.Volumes page) {
+        List<VolumeRow> volumes = new ArrayList<>();
+        List<VolumeHealth> health = new ArrayList<>();
+        for (int i = 0; i < page.volumes().size(); i++) {
+            VolumeRow volume = page.volumes().get(i);
+            if (volume.labels().entrySet().containsAll(labels.entrySet())) {
+                volumes.add(volume);
+                page.healthOf(i).ifPresent(health::add);
+            }
+        }
+        return new Answer.Volumes(volumes, health, page.next());
+    }
+}

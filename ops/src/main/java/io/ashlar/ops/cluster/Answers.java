@@ -1,0 +1,83 @@
+package io.ashlar.ops.cluster;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.time.Backoff;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Rejections;
+import io.ashlar.metadata.api.VolumePages;
+import io.ashlar.metadata.model.VolumeView;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+
+/** Unwraps the metadata group's answers, and turns a rejection into a {@link StorageException}. */
+public final class Answers {
+
+    private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(1);
+
+    private Answers() {}
+
+    /** Returns the answer as the expected type, or throws if the answer is a rejection. */
+    public static <A extends Answer> A expect(Answer answer, Class<A> expected) {
+        return Rejections.expect(answer, expected);
+    }
+
+    /** Returns the volume in an answer. */
+    public static VolumeView volume(Answer answer) {
+        return expect(answer, Answer.Volume.class).view();
+    }
+
+    /** Returns a reader that lists volumes page by page. */
+    public static VolumePages volumePages(MetadataClient metadata) {
+        return new VolumePages(query -> expect(metadata.ask(query), Answer.Volumes.class));
+    }
+
+    /**
+     * Retries a request while the group is unavailable, for example during start-up or an election.
+     *
+     * @throws StorageException the last failure, after one minute or an interrupt
+     */
+    public static <T> T retryWhileUnavailable(Supplier<T> request) {
+        long startNanos = System.nanoTime();
+        Backoff backoff = newBackoff();
+        while (true) {
+            try {
+                return request.get();
+            } catch (StorageException e) {
+                if (!mayRetry(e.code(), startNanos)) {
+                    throw e;
+                }
+                LockSupport.parkNanos(backoff.next().toNanos());
+            }
+        }
+    }
+
+    /**
+     * Repeats a command while a new leader rejects it, because the servers have not reported yet.
+     * If the group does not answer, it fails without a retry.
+     */
+    public static <A extends Answer> A submitWhenReady(
+            MetadataClient metadata, Command command, Class<A> expected) {
+        long startNanos = System.nanoTime();
+        Backoff backoff = newBackoff();
+        Answer answer = metadata.submit(command);
+        while (answer instanceof Answer.Rejected why && mayRetry(why.code(), startNanos)) {
+            LockSupport.parkNanos(backoff.next().toNanos());
+            answer = metadata.submit(command);
+        }
+        return expect(answer, expected);
+    }
+
+    private static Backoff newBackoff() {
+        return new Backoff(Duration.ofMillis(10), Duration.ofMillis(250));
+    }
+
+    private static boolean mayRetry(ErrorCode code, long startNanos) {
+        return code == ErrorCode.UNAVAILABLE
+                && !Thread.currentThread().isInterrupted()
+                && System.nanoTime() - startNanos <= RETRY_TIMEOUT.toNanos();
+    }
+}

@@ -1,0 +1,49 @@
+package io.ashlar.ops.cluster;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.VolumeView;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+
+/** Waits until a volume's coordinator has applied a change to the volume's metadata. */
+public final class CoordinatorRefresh {
+
+    /**
+     * How long to wait for the coordinator. It normally polls its volumes' metadata about once a
+     * second, and applies a change in milliseconds.
+     */
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+    private CoordinatorRefresh() {}
+
+    /**
+     * Polls until the change is applied, and returns the volume's state then.
+     *
+     * @param changed the metadata group's answer to the change
+     */
+    public static VolumeView await(MetadataRequests metadata, VolumeView changed) {
+        VolumeView now = changed;
+        long startNanos = System.nanoTime();
+        while (now.volume().outgrown()) {
+            if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
+                throw new StorageException(
+                        ErrorCode.UNAVAILABLE,
+                        "volume '%s' was changed, but its coordinator on server '%s' has not applied the change after %d s: check that the server is healthy"
+                                .formatted(
+                                        now.volume().name(),
+                                        now.volume().lease().holder().orElseThrow().server(),
+                                        TIMEOUT.toSeconds()));
+            }
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            now =
+                    metadata.ask(new Query.ReadVolume(changed.volume().id()), Answer.Volume.class)
+                            .view();
+        }
+        return now;
+    }
+}

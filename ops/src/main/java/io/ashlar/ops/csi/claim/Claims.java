@@ -1,0 +1,210 @@
+package io.ashlar.ops.csi.claim;
+
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.SnapshotName;
+import io.ashlar.common.rpc.CallFailure;
+import io.ashlar.common.rpc.Status;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.replication.ReplicationPoint;
+import io.ashlar.ops.action.BackupStoreAccess;
+import io.ashlar.ops.action.backup.ClaimName;
+import io.ashlar.ops.action.volume.RecoverableVolumes;
+import io.ashlar.ops.action.volume.VolumeDeletion;
+import io.ashlar.ops.csi.message.ControllerCalls.CreateVolume;
+import io.ashlar.ops.csi.message.Volume.Range;
+import io.ashlar.ops.csi.service.ClusterCalls;
+import io.ashlar.ops.csi.service.NamedSnapshot;
+import io.ashlar.ops.csi.service.Requests;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The steps of CreateVolume and DeleteVolume that depend on the volume's claim and storage class:
+ * the restore of a backup, labels and schedules. Callers hold the volume's lock.
+ */
+public final class Claims {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Claims.class);
+
+    /** The provisioner adds these parameters if it runs with {@code --extra-create-metadata}. */
+    private static final String NAMESPACE = "csi.storage.k8s.io/pvc/namespace";
+
+    private static final String NAME = "csi.storage.k8s.io/pvc/name";
+
+    /** The owner of the temporary claim that Velero's data mover fills. */
+    private static final String VELERO_DOWNLOAD = "DataDownload";
+
+    /**
+     * What remains to be done after {@link #prepare}.
+     *
+     * @param restoredFrom the backup that the volume must contain
+     * @param completion the step to run once the volume exists
+     */
+    public record Prepared(Optional<RestoreSource> restoredFrom, Runnable completion) {}
+
+    private final ClusterCalls cluster;
+    private final Optional<Kubernetes> kubernetes;
+    private final Optional<BackupStoreAccess> store;
+    private final Set<String> allowedRestores;
+    private final Restores restores;
+    private final VolumeSchedules schedules;
+
+    public Claims(
+            ClusterCalls cluster,
+            Optional<Kubernetes> kubernetes,
+            Optional<BackupStoreAccess> store,
+            Set<String> allowedRestores,
+            Restores restores) {
+        this.cluster = cluster;
+        this.kubernetes = kubernetes;
+        this.store = store;
+        this.allowedRestores = allowedRestores;
+        this.restores = restores;
+        this.schedules = new VolumeSchedules(cluster);
+    }
+
+    /** Checks the class's schedules, and restores the volume if its claim asks for that. */
+    public Prepared prepare(String volume, CreateVolume wanted, VolumePolicy policy) {
+        ClassSchedules planned = ClassSchedules.of(wanted.parameters(), store);
+        Optional<ClaimName> name = claimName(wanted.parameters());
+        Optional<Kubernetes.Claim> claim =
+                name.flatMap(given -> kubernetes.flatMap(api -> api.claimOf(volume, given)));
+        Optional<RestoreSource> source = claim.flatMap(found -> sourceOf(volume, found, wanted));
+        if (source.isPresent()) {
+            restore(volume, name.orElseThrow(), source.get(), planned, wanted, policy);
+        } else {
+            restores.discard(volume); // the claim may have been deleted
+        }
+        if (kubernetes.isPresent() && claim.isEmpty()) {
+            requireExisting(volume, name);
+            return new Prepared(source, () -> {}); // it must not be backed up as that claim
+        }
+        String storageClass = claim.map(Kubernetes.Claim::storageClass).orElse("");
+        Map<String, String> labels = name.map(known -> known.labels(storageClass)).orElse(Map.of());
+        return new Prepared(source, () -> schedules.set(volume, labels, planned));
+    }
+
+    /**
+     * Falls back to a restore that has begun, because {@code kubectl apply} can remove the
+     * annotation.
+     */
+    private Optional<RestoreSource> sourceOf(
+            String volume, Kubernetes.Claim claim, CreateVolume wanted) {
+        if (wanted.source().isPresent() || claim.ownerKinds().contains(VELERO_DOWNLOAD)) {
+            warnOfIgnoredAnnotation(claim);
+            return Optional.empty();
+        }
+        return RestoreSource.of(claim, allowedRestores)
+                .or(() ->
+                        restores.sourceOf(volume)
+                                .map(text ->
+                                        RestoreSource.parse(
+                                                text, claim.name().namespace(), allowedRestores)));
+    }
+
+    /** Backup tools copy the annotation of a claim that was once restored, and bring newer data. */
+    private void warnOfIgnoredAnnotation(Kubernetes.Claim claim) {
+        if (claim.annotations().containsKey(RestoreSource.ANNOTATION)) {
+            String message =
+                    "the annotation '%s' is ignored, because the claim gets its content from its dataSource or from Velero"
+                            .formatted(RestoreSource.ANNOTATION);
+            try {
+                kubernetes.ifPresent(api -> api.warn(claim, "RestoreIgnored", message));
+            } catch (StorageException e) {
+                LOG.warn("claim '{}': {} (no event: {})", claim.name(), message, e.getMessage());
+            }
+        }
+    }
+
+    private Optional<ClaimName> claimName(Map<String, String> parameters) {
+        String namespace = parameters.get(NAMESPACE);
+        String name = parameters.get(NAME);
+        if (namespace != null && name != null) {
+            return Optional.of(new ClaimName(namespace, name));
+        }
+        if (kubernetes.isPresent()) {
+            throw Requests.invalid(
+                    "the call names no claim: run csi-provisioner with --extra-create-metadata");
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * The provisioner repeats an unfinished call after its claim was deleted. It then deletes a
+     * volume that the call returns.
+     */
+    private void requireExisting(String volume, Optional<ClaimName> claim) {
+        if (cluster.findVolume(volume).isEmpty()) {
+            throw new CallFailure(
+                    Status.NOT_FOUND,
+                    "claim '%s' of volume '%s' no longer exists"
+                            .formatted(claim.orElseThrow(), volume));
+        }
+    }
+
+    private void restore(
+            String volume,
+            ClaimName claim,
+            RestoreSource source,
+            ClassSchedules planned,
+            CreateVolume wanted,
+            VolumePolicy policy) {
+        BackupStoreAccess from =
+                planned.store()
+                        .orElseThrow(() ->
+                                new CallFailure(
+                                        Status.FAILED_PRECONDITION,
+                                        "cannot restore '%s': %s"
+                                                .formatted(source, ClassSchedules.NO_STORE)));
+        long size =
+                Sizes.of(
+                        wanted.range().orElse(new Range(0, 0)), Sizes.least(wanted.capabilities()));
+        boolean encrypted = StorageClass.encrypted(wanted.parameters());
+        Map<String, String> labels = StorageClass.labels(wanted.parameters(), wanted.mutable());
+        restores.restore(
+                new Restores.Request(volume, claim, source, from, size, policy, encrypted, labels));
+    }
+
+    /** Stops the restore of a volume that is to be deleted. */
+    public void cancelRestore(String volume) {
+        restores.discard(volume);
+    }
+
+    /**
+     * Deletes a volume, the scheduled snapshots of its class, and the points that its promotions
+     * have left, to which no Kubernetes object refers. Other snapshots stay in use.
+     */
+    public void delete(String volume) {
+        Optional<VolumeRow> found = cluster.findVolume(volume);
+        if (found.isPresent()
+                && new RecoverableVolumes(cluster).settings().undeletePeriod().isPresent()
+                && schedules.ownsAllSnapshots(found.get())) {
+            // In one step, so that an undelete brings back the schedule and its snapshots.
+            Command.DeleteVolume whole =
+                    new Command.DeleteVolume(
+                            volume,
+                            /* force= */ false,
+                            /* snapshots= */ true,
+                            /* keepSnapshots= */ false,
+                            found.map(VolumeRow::id));
+            cluster.access()
+                    .withClient(metadata -> new VolumeDeletion(metadata).run(whole, LOG::warn));
+        } else {
+            List<SnapshotName> points =
+                    NamedSnapshot.ofVolume(cluster, volume).stream()
+                            .map(NamedSnapshot::row)
+                            .filter(row -> ReplicationPoint.isNamedAsPoint(row.id(), row.name()))
+                            .map(row -> new SnapshotName(volume, row.name()))
+                            .toList();
+            found.ifPresent(schedules::removeSnapshots);
+            cluster.delete(volume);
+            points.forEach(cluster::delete);
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package io.ashlar.ops.csi.controller;
+
+import io.ashlar.common.block.Blocks;
+import io.ashlar.common.id.SnapshotName;
+import io.ashlar.common.rpc.CallFailure;
+import io.ashlar.common.rpc.Status;
+import io.ashlar.dataplane.volume.SnapshotMark;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.ops.action.VolumeExports;
+import io.ashlar.ops.action.snapshot.SnapshotDiff;
+import io.ashlar.ops.backup.SnapshotSource;
+import io.ashlar.ops.backup.SnapshotSource.Changed;
+import io.ashlar.ops.csi.message.SnapshotMetadataCalls;
+import io.ashlar.ops.csi.message.SnapshotMetadataCalls.BlockRange;
+import io.ashlar.ops.csi.message.SnapshotMetadataCalls.BlockRanges;
+import io.ashlar.ops.csi.message.SnapshotMetadataCalls.GetAllocated;
+import io.ashlar.ops.csi.message.SnapshotMetadataCalls.GetDelta;
+import io.ashlar.ops.csi.service.ClusterCalls;
+import io.ashlar.ops.csi.service.Methods;
+import io.ashlar.ops.csi.service.NamedSnapshot;
+import io.ashlar.ops.csi.service.Names;
+import io.ashlar.ops.csi.service.Requests;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The CSI SnapshotMetadata service: streams the allocated ranges of a snapshot, or those that
+ * differ between two snapshots. A stream that ends without an error is complete.
+ */
+public final class SnapshotMetadata {
+
+    /** The most ranges in one response, which keeps it far below gRPC's limit of 4 MiB. */
+    private static final int MAX_RESULTS = 4096;
+
+    private final ClusterCalls cluster;
+
+    public SnapshotMetadata(ClusterCalls cluster) {
+        this.cluster = cluster;
+    }
+
+    public void addTo(Methods methods) {
+        methods.addStream(
+                "SnapshotMetadata/GetMetadataAllocated", GetAllocated.class, this::allocated);
+        methods.addStream("SnapshotMetadata/GetMetadataDelta", GetDelta.class, this::delta);
+    }
+
+    private void allocated(GetAllocated request, Consumer<Record> responses) {
+        SnapshotName name = Names.snapshot(Requests.required(request.snapshot(), "snapshot_id"));
+        SnapshotSource source = source(name);
+        Batches batches =
+                new Batches(
+                        source.snapshot().sizeBytes(),
+                        request.startingOffset(),
+                        request.maxResults(),
+                        responses);
+        source.allocated(batches.firstBlockOffset(), batches::add);
+        checkStillExists(name, source);
+        batches.finish();
+    }
+
+    private void delta(GetDelta request, Consumer<Record> responses) {
+        Requests.required(request.base(), "base_snapshot_id");
+        SnapshotName target =
+                Names.snapshot(Requests.required(request.target(), "target_snapshot_id"));
+        SnapshotName baseName = Names.snapshot(request.base());
+        NamedSnapshot.taken(cluster, baseName); // throws NOT_FOUND, whichever volume it names
+        SnapshotSource source = source(target);
+        SnapshotRow base = SnapshotDiff.base(baseName, source);
+        Batches batches =
+                new Batches(
+                        source.snapshot().sizeBytes(),
+                        request.startingOffset(),
+                        request.maxResults(),
+                        responses);
+        source.changes(
+                SnapshotMark.of(base),
+                base.sizeBytes(),
+                batches.firstBlockOffset(),
+                run -> {
+                    // A trimmed range has changed, but zeros in the space that growth added have
+                    // not.
+                    long length =
+                            run.data()
+                                    ? run.length()
+                                    : Math.min(run.length(), base.sizeBytes() - run.offset());
+                    if (length > 0) {
+                        batches.add(new Changed(run.offset(), length, run.data()));
+                    }
+                });
+        checkStillExists(target, source);
+        batches.finish();
+    }
+
+    private SnapshotSource source(SnapshotName name) {
+        return new VolumeExports(cluster.access()).source(name.toString());
+    }
+
+    /** Fails the stream if the snapshot was deleted or replaced while its ranges were listed. */
+    private void checkStillExists(SnapshotName name, SnapshotSource source) {
+        if (!NamedSnapshot.taken(cluster, name).row().id().equals(source.snapshot().id())) {
+            throw new CallFailure(
+                    Status.NOT_FOUND, "snapshot '" + name + "' was deleted meanwhile");
+        }
+    }
+
+    /** Packs ranges into responses. */
+    private static final class Batches {
+
+        private final long capacityBytes;
+        private final long startingOffset;
+        private final int maxResults;
+        private final Consumer<Record> responses;
+        private final List<BlockRange> pending = new ArrayList<>();
+
+        Batches(
+                long capacityBytes,
+                long startingOffset,
+                int maxResults,
+                Consumer<Record> responses) {
+            if (maxResults < 0) {
+                throw Requests.invalid("'max_results' must not be negative");
+            }
+            if (startingOffset < 0 || startingOffset > capacityBytes) {
+                throw new CallFailure(
+                        Status.OUT_OF_RANGE,
+                        "'starting_offset' is %d; it must be 0 to %d"
+                                .formatted(startingOffset, capacityBytes));
+            }
+            this.capacityBytes = capacityBytes;
+            this.startingOffset = startingOffset;
+            this.maxResults = maxResults == 0 ? MAX_RESULTS : Math.min(maxResults, MAX_RESULTS);
+            this.responses = responses;
+        }
+
+        long firstBlockOffset() {
+            return startingOffset - startingOffset % Blocks.SIZE;
+        }
+
+        void add(Changed run) {
+            if (run.offset() + run.length() <= startingOffset) {
+                return;
+            }
+            if (pending.size() == maxResults) {
+                send();
+            }
+            pending.add(new BlockRange(run.offset(), run.length()));
+        }
+
+        /** Sends the last response. Even one without ranges tells the caller the capacity. */
+        void finish() {
+            send();
+        }
+
+        private void send() {
+            responses.accept(
+                    new BlockRanges(
+                            SnapshotMetadataCalls.VARIABLE_LENGTH,
+                            capacityBytes,
+                            List.copyOf(pending)));
+            pending.clear();
+        }
+    }
+}

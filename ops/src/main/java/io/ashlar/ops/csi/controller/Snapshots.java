@@ -1,0 +1,153 @@
+package io.ashlar.ops.csi.controller;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.SnapshotName;
+import io.ashlar.common.rpc.CallFailure;
+import io.ashlar.common.rpc.Status;
+import io.ashlar.ops.csi.message.ControllerCalls;
+import io.ashlar.ops.csi.message.ControllerCalls.CreateSnapshot;
+import io.ashlar.ops.csi.message.ControllerCalls.Done;
+import io.ashlar.ops.csi.message.ControllerCalls.ListSnapshots;
+import io.ashlar.ops.csi.message.ControllerCalls.Taken;
+import io.ashlar.ops.csi.service.ClusterCalls;
+import io.ashlar.ops.csi.service.Methods;
+import io.ashlar.ops.csi.service.NamedSnapshot;
+import io.ashlar.ops.csi.service.Names;
+import io.ashlar.ops.csi.service.OperationLocks;
+import io.ashlar.ops.csi.service.Requests;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The Controller calls that create, list and delete snapshots. */
+public final class Snapshots {
+    /** About as long as the timeout of the Kubernetes sidecar that makes the call. */
+    public static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+    private static final int MAX_ID_LENGTH = 128;
+
+    private final ClusterCalls cluster;
+    private final OperationLocks locks;
+
+    public Snapshots(ClusterCalls cluster, OperationLocks locks) {
+        this.cluster = cluster;
+        this.locks = locks;
+    }
+
+    public void addTo(Methods methods) {
+        methods.add("Controller/CreateSnapshot", CreateSnapshot.class, this::create);
+        methods.add(
+                "Controller/DeleteSnapshot", ControllerCalls.DeleteSnapshot.class, this::delete);
+        methods.add("Controller/ListSnapshots", ListSnapshots.class, this::list);
+        methods.add("Controller/GetSnapshot", ControllerCalls.GetSnapshot.class, this::get);
+    }
+
+    private Taken create(CreateSnapshot wanted) {
+        String volume = Requests.required(wanted.volume(), "source_volume_id");
+        String name = Names.ofSnapshot(Requests.required(wanted.name(), "name"));
+        Requests.known(wanted.parameters().keySet(), Set.of());
+        List<NamedSnapshot> taken =
+                takeOnce(name, Set.of(volume), () -> cluster.take(new SnapshotName(volume, name)));
+        return response(taken.getFirst());
+    }
+
+    /**
+     * Runs {@code take} unless the snapshots exist, and returns them.
+     *
+     * @throws CallFailure {@code ALREADY_EXISTS} if only other volumes have snapshots with this
+     *     name; {@code ABORTED} while the request of an interrupted call is still in progress
+     */
+    List<NamedSnapshot> takeOnce(String name, Set<String> volumes, Runnable take) {
+        return locks.run(
+                "@" + name,
+                () -> {
+                    List<NamedSnapshot> found = NamedSnapshot.named(cluster, name);
+                    if (found.isEmpty()) {
+                        try {
+                            take.run();
+                        } catch (StorageException e) {
+                            // The request of an interrupted call may have been applied just now.
+                            if (e.code() != ErrorCode.ALREADY_EXISTS) {
+                                throw e;
+                            }
+                        }
+                        found = NamedSnapshot.named(cluster, name);
+                    }
+                    return checked(name, volumes, found);
+                });
+    }
+
+    private static List<NamedSnapshot> checked(
+            String name, Set<String> volumes, List<NamedSnapshot> found) {
+        List<NamedSnapshot> own =
+                found.stream().filter(each -> volumes.contains(each.volume())).toList();
+        if (!found.isEmpty()
+                && (own.size() < volumes.size()
+                        || (Names.isOfGroup(name) && own.size() < found.size()))) {
+            throw new CallFailure(
+                    Status.ALREADY_EXISTS,
+                    "snapshot '%s' already exists for other volumes: %s"
+                            .formatted(
+                                    name,
+                                    found.stream()
+                                            .map(NamedSnapshot::volume)
+                                            .collect(Collectors.joining(", "))));
+        }
+        if (own.isEmpty() || !own.stream().allMatch(each -> each.row().taken())) {
+            throw new CallFailure(
+                    Status.ABORTED, "snapshot '%s' is not taken yet; try again".formatted(name));
+        }
+        return own;
+    }
+
+    private static Taken response(NamedSnapshot snapshot) {
+        return new Taken(Optional.of(snapshot.message()));
+    }
+
+    private Taken get(ControllerCalls.GetSnapshot which) {
+        return response(
+                NamedSnapshot.taken(
+                        cluster,
+                        Names.snapshot(Requests.required(which.snapshot(), "snapshot_id"))));
+    }
+
+    private Done delete(ControllerCalls.DeleteSnapshot which) {
+        String id = Requests.required(which.snapshot(), "snapshot_id");
+        SnapshotName.of(id)
+                .ifPresent(name -> {
+                    if (Names.isOfGroup(name.snapshot())
+                            && NamedSnapshot.find(cluster, name).isPresent()) {
+                        throw Requests.invalid(
+                                "snapshot '%s' is part of a group snapshot; delete the group"
+                                        .formatted(id));
+                    }
+                    cluster.delete(name);
+                });
+        return new Done();
+    }
+
+    private ControllerCalls.Snapshots list(ListSnapshots request) {
+        List<NamedSnapshot> candidates =
+                request.snapshot().isEmpty()
+                        ? NamedSnapshot.ofVolume(cluster, request.volume())
+                        : SnapshotName.of(request.snapshot())
+                                .flatMap(name -> NamedSnapshot.find(cluster, name))
+                                .stream()
+                                .toList();
+        List<NamedSnapshot> wanted =
+                candidates.stream()
+                        .filter(each ->
+                                request.volume().isEmpty()
+                                        || request.volume().equals(each.volume()))
+                        .filter(each -> each.row().taken() && !Names.isOfSource(each.row().name()))
+                        .filter(each -> each.id().length() <= MAX_ID_LENGTH)
+                        .toList();
+        Page<NamedSnapshot> page =
+                Page.of(wanted, each -> each.row().id().value(), request.most(), request.from());
+        return new ControllerCalls.Snapshots(
+                page.rows().stream().map(Snapshots::response).toList(), page.next());
+    }
+}

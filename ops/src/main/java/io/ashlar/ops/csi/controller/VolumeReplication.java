@@ -1,0 +1,256 @@
+package io.ashlar.ops.csi.controller;
+
+import io.ashlar.common.config.Period;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.rpc.CallFailure;
+import io.ashlar.common.rpc.Status;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.replication.GroupRole;
+import io.ashlar.metadata.model.replication.ReplicationPoint;
+import io.ashlar.metadata.model.replication.ReplicationRow;
+import io.ashlar.metadata.model.replication.ReplicationSettings;
+import io.ashlar.metadata.model.replication.ReplicationState;
+import io.ashlar.metadata.model.replication.ReplicationStatus;
+import io.ashlar.ops.csi.message.IdentityCalls;
+import io.ashlar.ops.csi.message.IdentityCalls.Nothing;
+import io.ashlar.ops.csi.message.ReplicationCalls.AddonCapabilities;
+import io.ashlar.ops.csi.message.ReplicationCalls.AddonCapability;
+import io.ashlar.ops.csi.message.ReplicationCalls.Change;
+import io.ashlar.ops.csi.message.ReplicationCalls.Info;
+import io.ashlar.ops.csi.message.ReplicationCalls.InfoRequest;
+import io.ashlar.ops.csi.message.ReplicationCalls.Resynced;
+import io.ashlar.ops.csi.message.ReplicationCalls.Source;
+import io.ashlar.ops.csi.message.ReplicationCalls.Switch;
+import io.ashlar.ops.csi.message.Snapshot;
+import io.ashlar.ops.csi.message.Volume;
+import io.ashlar.ops.csi.service.ClusterCalls;
+import io.ashlar.ops.csi.service.Methods;
+import io.ashlar.ops.csi.service.OperationLocks;
+import io.ashlar.ops.csi.service.Requests;
+import io.ashlar.ops.replication.ReplicationGroups;
+import io.ashlar.ops.replication.RoleChanges;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/**
+ * The replication service of csi-addons. A volume gets a group of its own, unless it is in one
+ * already.
+ */
+public final class VolumeReplication {
+    private static final String SERVICE = "replication.Controller/";
+    private static final String REMOTE = "remote";
+    private static final String INTERVAL = "schedulingInterval";
+    private static final String FORCE = "allowForcedPromotion";
+
+    /** Less than the three minutes after which the sidecar gives up. */
+    private static final Duration PROMOTION_TIMEOUT = Duration.ofSeconds(80);
+
+    private final ClusterCalls cluster;
+    private final ReplicationGroups groups;
+    private final OperationLocks locks;
+
+    public VolumeReplication(ClusterCalls cluster, OperationLocks locks) {
+        this.cluster = cluster;
+        this.groups = new ReplicationGroups(cluster);
+        this.locks = locks;
+    }
+
+    public void addTo(Methods methods) {
+        Optional<IdentityCalls.Service> first = Optional.of(new IdentityCalls.Service(1));
+        methods.add(
+                "identity.Identity/GetCapabilities",
+                Nothing.class,
+                _ ->
+                        new AddonCapabilities(
+                                List.of(
+                                        new AddonCapability(first, Optional.empty()),
+                                        new AddonCapability(Optional.empty(), first))));
+        methods.add(
+                SERVICE + "EnableVolumeReplication",
+                Switch.class,
+                call ->
+                        change(
+                                call.id(),
+                                call.source(),
+                                volume -> enable(volume, call.parameters())));
+        methods.add(
+                SERVICE + "DisableVolumeReplication",
+                Switch.class,
+                call -> change(call.id(), call.source(), this::disable));
+        methods.add(
+                SERVICE + "PromoteVolume",
+                Change.class,
+                call -> change(call.id(), call.source(), volume -> promote(volume, call)));
+        methods.add(
+                SERVICE + "DemoteVolume",
+                Change.class,
+                call -> change(call.id(), call.source(), volume -> roles(volume).demote()));
+        methods.add(
+                SERVICE + "ResyncVolume",
+                Change.class,
+                call -> resync(volume(call.id(), call.source()), call.force()));
+        methods.add(
+                SERVICE + "GetVolumeReplicationInfo",
+                InfoRequest.class,
+                call -> info(group(volume(call.id(), call.source()))));
+    }
+
+    private static String volume(String id, Optional<Source> source) {
+        return Requests.required(
+                source.flatMap(Source::volume).map(Volume.OfVolume::id).orElse(id),
+                "replication_source.volume");
+    }
+
+    /** No refusal may become FAILED_PRECONDITION, which makes the caller force a promotion. */
+    private Nothing change(String id, Optional<Source> source, Consumer<String> change) {
+        String volume = volume(id, source);
+        try {
+            return locks.run(
+                    volume,
+                    () -> {
+                        change.accept(volume);
+                        return new Nothing();
+                    });
+        } catch (StorageException e) {
+            throw e.code() == ErrorCode.NOT_FOUND || e.code() == ErrorCode.INVALID
+                    ? e
+                    : new StorageException(
+                            ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private Optional<ReplicationGroups.Found> find(String volume) {
+        return Optional.ofNullable(
+                        cluster.volume(volume).volume().labels().get(ReplicationRow.LABEL))
+                .flatMap(groups::find);
+    }
+
+    private ReplicationGroups.Found group(String volume) {
+        return find(volume)
+                .orElseThrow(() ->
+                        new CallFailure(
+                                Status.NOT_FOUND, "volume '" + volume + "' is not replicated"));
+    }
+
+    private RoleChanges roles(String volume) {
+        return new RoleChanges(cluster.access(), group(volume).row().name());
+    }
+
+    private void enable(String volume, Map<String, String> parameters) {
+        Requests.known(parameters.keySet(), Set.of(REMOTE, INTERVAL, FORCE));
+        if (!parameters.getOrDefault(FORCE, "false").matches("(?i)true|false")) {
+            throw Requests.invalid("parameter '" + FORCE + "' must be true or false");
+        }
+        if (find(volume).isEmpty()) {
+            ReplicationSettings settings =
+                    ReplicationSettings.DEFAULT.with(
+                            Optional.ofNullable(parameters.get(INTERVAL)).map(Period::parse),
+                            Optional.empty());
+            cluster.submit(
+                    new Command.CreateReplication(
+                            volume,
+                            UUID.randomUUID(),
+                            Requests.required(parameters.getOrDefault(REMOTE, ""), REMOTE),
+                            List.of(volume),
+                            settings,
+                            false),
+                    Answer.Done.class);
+        }
+    }
+
+    /** Leaves a replica, a handover in progress and an operator's group alone. */
+    private void disable(String volume) {
+        find(volume)
+                .map(ReplicationGroups.Found::row)
+                .filter(row ->
+                        row.state().role() == GroupRole.PRIMARY
+                                && row.name().equals(volume)
+                                && row.volumes().size() == 1)
+                .ifPresent(row ->
+                        cluster.submit(
+                                new Command.DeleteReplication(row.name(), false),
+                                Answer.Done.class));
+    }
+
+    private void promote(String volume, Change call) {
+        try {
+            roles(volume).promote(false, PROMOTION_TIMEOUT);
+        } catch (StorageException e) {
+            ReplicationGroups.Found group = group(volume);
+            if (e.code() != ErrorCode.CONFLICT
+                    || !isPrimaryLost(group)
+                    || !Boolean.parseBoolean(call.parameters().get(FORCE))) {
+                throw e;
+            }
+            if (!call.force()) {
+                throw new CallFailure(Status.FAILED_PRECONDITION, group.row().status().failure());
+            }
+            roles(volume).promote(true, PROMOTION_TIMEOUT);
+        }
+    }
+
+    /** A short outage, or one during a planned move, is no reason to give up writes. */
+    private static boolean isPrimaryLost(ReplicationGroups.Found group) {
+        ReplicationRow row = group.row();
+        return row.status().unreachable()
+                && row.isLate(group.nowMillis())
+                && !row.status().peerRole().equals(Optional.of(GroupRole.DEMOTED));
+    }
+
+    private Resynced resync(String volume, boolean force) {
+        ReplicationRow row = group(volume).row();
+        ReplicationState state = row.state();
+        if (force && row.isSplit() && state.role() == GroupRole.DEMOTED) {
+            roles(volume).rejoin();
+        }
+        return new Resynced(
+                switch (state.role()) {
+                    case PRIMARY, PROMOTING -> false;
+                    case DEMOTED ->
+                            !row.isSplit()
+                                    && state.pending()
+                                            .filter(point ->
+                                                    point.kind() == ReplicationPoint.Kind.FINAL
+                                                            && row.status().syncedMillis()
+                                                                    > point.atMillis())
+                                            .isPresent();
+                    case REPLICA ->
+                            group(volume).report().state().equals("ok")
+                                    && state.transfer().isEmpty()
+                                    && state.newest()
+                                            .filter(point ->
+                                                    point.kind() != ReplicationPoint.Kind.DIVERGED)
+                                            .isPresent();
+                });
+    }
+
+    private static Info info(ReplicationGroups.Found group) {
+        ReplicationRow row = group.row();
+        ReplicationStatus status = row.status();
+        if (status.syncedMillis() == 0) {
+            throw new CallFailure(
+                    Status.NOT_FOUND, "the replica of group '" + row.name() + "' has no point yet");
+        }
+        int health =
+                row.isSplit()
+                        ? 3
+                        : row.isLate(group.nowMillis()) || !status.failure().isEmpty() ? 2 : 1;
+        return new Info(
+                time(status.syncedMillis()),
+                time(status.lastMillis()),
+                status.lastBytes(),
+                health,
+                (group.report().state() + " " + status.failure()).strip());
+    }
+
+    private static Optional<Snapshot.Time> time(long millis) {
+        return Optional.of(new Snapshot.Time(millis / 1000, (int) (millis % 1000) * 1_000_000));
+    }
+}

@@ -1,0 +1,398 @@
+package io.ashlar.ops.csi.controller;
+
+import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.crypt.MasterKeys;
+import io.ashlar.common.crypt.VolumeKey;
+import io.ashlar.common.crypt.WrappedKey;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.SnapshotName;
+import io.ashlar.common.rpc.CallFailure;
+import io.ashlar.common.rpc.Status;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.action.server.FreeCapacity;
+import io.ashlar.ops.action.volume.VolumeCreation;
+import io.ashlar.ops.action.volume.VolumeDeletion;
+import io.ashlar.ops.action.volume.VolumeLabels;
+import io.ashlar.ops.action.volume.VolumePolicyChange;
+import io.ashlar.ops.cluster.MetadataRequests;
+import io.ashlar.ops.csi.claim.Claims;
+import io.ashlar.ops.csi.claim.Restores;
+import io.ashlar.ops.csi.claim.Sizes;
+import io.ashlar.ops.csi.claim.StorageClass;
+import io.ashlar.ops.csi.message.Capability;
+import io.ashlar.ops.csi.message.ControllerCalls;
+import io.ashlar.ops.csi.message.ControllerCalls.Capacity;
+import io.ashlar.ops.csi.message.ControllerCalls.Confirmed;
+import io.ashlar.ops.csi.message.ControllerCalls.CreateVolume;
+import io.ashlar.ops.csi.message.ControllerCalls.Created;
+import io.ashlar.ops.csi.message.ControllerCalls.Done;
+import io.ashlar.ops.csi.message.ControllerCalls.Expanded;
+import io.ashlar.ops.csi.message.ControllerCalls.GetCapacity;
+import io.ashlar.ops.csi.message.ControllerCalls.OneVolume;
+import io.ashlar.ops.csi.message.ControllerCalls.Validate;
+import io.ashlar.ops.csi.message.ControllerCalls.Validated;
+import io.ashlar.ops.csi.message.Volume;
+import io.ashlar.ops.csi.message.Volume.Range;
+import io.ashlar.ops.csi.message.Volume.Source;
+import io.ashlar.ops.csi.service.ClusterCalls;
+import io.ashlar.ops.csi.service.Methods;
+import io.ashlar.ops.csi.service.NamedSnapshot;
+import io.ashlar.ops.csi.service.Names;
+import io.ashlar.ops.csi.service.OperationLocks;
+import io.ashlar.ops.csi.service.Requests;
+import io.ashlar.ops.csi.service.Zones;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The Controller calls that create, clone, change and delete volumes. */
+public final class Volumes {
+
+    private static final Range ANY = new Range(0, 0);
+
+    private final ClusterCalls cluster;
+    private final VolumeCreation creation;
+    private final Zones zones;
+    private final Supplier<MasterKeys> keys;
+    private final OperationLocks locks;
+    private final Claims claims;
+
+    public Volumes(
+            ClusterCalls cluster,
+            Zones zones,
+            Supplier<MasterKeys> keys,
+            OperationLocks locks,
+            Claims claims) {
+        this.claims = claims;
+        this.zones = zones;
+        this.cluster = cluster;
+        this.creation = new VolumeCreation(cluster);
+        this.keys = keys;
+        this.locks = locks;
+    }
+
+    public void addTo(Methods methods) {
+        methods.add("Controller/CreateVolume", CreateVolume.class, this::create);
+        methods.add("Controller/DeleteVolume", OneVolume.class, this::delete);
+        methods.add("Controller/ControllerExpandVolume", ControllerCalls.Expand.class, this::grow);
+        methods.add(
+                "Controller/ControllerModifyVolume", ControllerCalls.Modify.class, this::modify);
+        methods.add("Controller/ValidateVolumeCapabilities", Validate.class, this::validate);
+        methods.add("Controller/GetCapacity", GetCapacity.class, this::capacity);
+    }
+
+    // ---- creating ----
+
+    private Created create(CreateVolume wanted) {
+        String name = Names.of(Requests.required(wanted.name(), "name"));
+        List<Capability> uses = Requests.required(wanted.capabilities());
+        VolumePolicy policy = StorageClass.policy(wanted.parameters(), wanted.mutable());
+        List<Volume.Topology> usedFrom = zones.ofVolume(wanted.topology());
+        return locks.run(
+                name,
+                () -> {
+                    Claims.Prepared prepared = claims.prepare(name, wanted, policy);
+                    // An interrupted call may have left its snapshot, which has outdated content.
+                    deleteSourceSnapshot(name, wanted.source());
+                    Optional<VolumeView> found = find(name);
+                    prepared.restoredFrom()
+                            .ifPresent(backup ->
+                                    Restores.requireRestored(
+                                            found.map(VolumeView::volume), backup));
+                    VolumeView made =
+                            found.map(existing -> compatible(existing, wanted, policy))
+                                    .orElseGet(() -> makeOnce(name, wanted, uses, policy));
+                    label(name, StorageClass.labels(wanted.parameters(), wanted.mutable()));
+                    prepared.completion().run();
+                    return new Created(
+                            Optional.of(
+                                    new Volume(
+                                            made.volume().sizeBytes(),
+                                            name,
+                                            Map.of(),
+                                            wanted.source(),
+                                            usedFrom)));
+                });
+    }
+
+    private void label(String name, Map<String, String> labels) {
+        if (!labels.isEmpty()) {
+            cluster.access()
+                    .withClient(metadata -> new VolumeLabels(metadata).run(name, labels, Set.of()));
+        }
+    }
+
+    private VolumeView makeOnce(
+            String name, CreateVolume wanted, List<Capability> uses, VolumePolicy policy) {
+        try {
+            return make(name, wanted, uses, policy);
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.ALREADY_EXISTS) {
+                throw e;
+            }
+            // The request of an interrupted call may have been applied just now.
+            return compatible(find(name).orElseThrow(() -> e), wanted, policy);
+        }
+    }
+
+    private Optional<VolumeView> find(String name) {
+        return NamedSnapshot.read(cluster, new Query.ShowVolume(name));
+    }
+
+    private VolumeView view(String name) {
+        return cluster.ask(new Query.ShowVolume(name), Answer.Volume.class).view();
+    }
+
+    private VolumeView compatible(VolumeView existing, CreateVolume wanted, VolumePolicy policy) {
+        long size = existing.volume().sizeBytes();
+        VolumePolicy kept = existing.volume().policy();
+        if (!Sizes.fit(wanted.range().orElse(ANY), size)
+                || !kept.equals(policy.withKey(kept.key()))
+                || (StorageClass.encrypted(wanted.parameters()) && kept.key().isEmpty())) {
+            throw new CallFailure(
+                    Status.ALREADY_EXISTS,
+                    "volume '%s' exists with %s and %d mirrors%s"
+                            .formatted(
+                                    existing.volume().name(),
+                                    new ByteSize(size),
+                                    kept.mirrors(),
+                                    kept.key().isPresent() ? ", encrypted" : ""));
+        }
+        Optional<String> source = ContentSource.of(cluster, existing.volume());
+        if (!source.equals(wanted.source().map(ContentSource::id))) {
+            throw new CallFailure(
+                    Status.ALREADY_EXISTS,
+                    "volume '%s' exists with %s"
+                            .formatted(
+                                    existing.volume().name(),
+                                    source.map(id -> "the content source '" + id + "'")
+                                            .orElse("no content source")));
+        }
+        return existing;
+    }
+
+    private VolumeView make(
+            String name, CreateVolume wanted, List<Capability> uses, VolumePolicy policy) {
+        boolean encrypted = StorageClass.encrypted(wanted.parameters());
+        Range range = wanted.range().orElse(ANY);
+        if (wanted.source().isEmpty()) {
+            long size = Sizes.of(range, Sizes.least(uses));
+            return creation.create(
+                    name, size, 0, encrypted ? policy.withKey(Optional.of(newKey(keys))) : policy);
+        }
+        Source source = wanted.source().get();
+        if (source.snapshot().isPresent()) {
+            return copy(
+                    name, Names.snapshot(source.snapshot().get().id()), range, policy, encrypted);
+        }
+        SnapshotName temporary = new SnapshotName(ContentSource.id(source), Names.ofSource(name));
+        try {
+            cluster.take(temporary);
+        } catch (StorageException e) {
+            // Only the delayed request of an interrupted call can have taken the name. A retry
+            // deletes its snapshot.
+            throw e.code() == ErrorCode.ALREADY_EXISTS
+                    ? new StorageException(
+                            ErrorCode.CONFLICT,
+                            "an earlier call for '" + name + "' was still in progress; try again",
+                            e)
+                    : e;
+        }
+        try {
+            return copy(name, temporary, range, policy, encrypted);
+        } finally {
+            cluster.delete(temporary);
+        }
+    }
+
+    /**
+     * Reads the master keys for each new key, so that a repaired or rotated file needs no restart.
+     */
+    public static WrappedKey newKey(Supplier<MasterKeys> keys) {
+        try {
+            return keys.get().wrap(VolumeKey.random());
+        } catch (StorageException e) {
+            throw new StorageException(
+                    ErrorCode.LOCKED, "cannot create an encrypted volume: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Deletes the temporary snapshot of a clone's source volume, if there is one. Its blocks are
+     * kept, and shared, while the clone needs them.
+     */
+    private void deleteSourceSnapshot(String made, Optional<Source> source) {
+        source.flatMap(Source::volume)
+                .map(volume -> new SnapshotName(volume.id(), Names.ofSource(made)))
+                .ifPresent(cluster::delete);
+    }
+
+    private VolumeView copy(
+            String name, SnapshotName from, Range range, VolumePolicy policy, boolean encrypted) {
+        SnapshotRow row = NamedSnapshot.taken(cluster, from).row();
+        long size = range.required() == 0 ? row.sizeBytes() : Sizes.of(range, row.sizeBytes());
+        if (!Sizes.fit(range, size)) {
+            throw new CallFailure(
+                    Status.OUT_OF_RANGE,
+                    "'%s' has a size of %s; a clone cannot be smaller"
+                            .formatted(from, new ByteSize(row.sizeBytes())));
+        }
+        if (encrypted
+                && cluster.volumeOrRetained(from.volume()).volume().policy().key().isEmpty()) {
+            throw Requests.invalid(
+                    "'%s' is not encrypted, so its clone cannot be encrypted".formatted(from));
+        }
+        Map<String, String> labels = Map.of(ContentSource.LABEL, ContentSource.id(name, from));
+        try {
+            return new VolumeCreation(cluster, labels).createClone(from, name, size, policy);
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.WRONG_VERSION) {
+                throw e;
+            }
+            // A peer may be too old for labels. The clone's parent then identifies its source.
+            return creation.createClone(from, name, size, policy);
+        }
+    }
+
+    // ---- deleting, changing and capacity ----
+
+    private Done delete(OneVolume which) {
+        String name = Requests.required(which.volume(), "volume_id");
+        return locks.run(
+                name,
+                () -> {
+                    find(name).ifPresent(view -> checkNotProtected(view.volume()));
+                    claims.cancelRestore(name);
+                    temporarySnapshots(name).forEach(each -> cluster.delete(each.name()));
+                    try {
+                        claims.delete(name);
+                    } catch (StorageException e) {
+                        // It was protected meanwhile, or an older leader cannot keep its snapshots.
+                        if (e.code() == ErrorCode.CONFLICT) {
+                            throw new CallFailure(
+                                    Status.FAILED_PRECONDITION, String.valueOf(e.getMessage()));
+                        } else if (e.code() != ErrorCode.NOT_FOUND) {
+                            throw e;
+                        }
+                    }
+                    return new Done();
+                });
+    }
+
+    /** The leader would refuse only the last step, after snapshots were deleted. */
+    private void checkNotProtected(VolumeRow volume) {
+        if (VolumeDeletion.isProtected(cluster, volume.id())) {
+            throw new CallFailure(
+                    Status.FAILED_PRECONDITION,
+                    Rejections.ofProtectedVolume(volume.name()).message());
+        }
+    }
+
+    /**
+     * Finds the temporary snapshots that interrupted calls left, and that no caller would delete:
+     * those of a volume or, if the volume was never created, that of its source.
+     */
+    private List<NamedSnapshot> temporarySnapshots(String volume) {
+        Stream<NamedSnapshot> own =
+                NamedSnapshot.ofVolume(cluster, volume).stream()
+                        .filter(each -> Names.isOfSource(each.row().name()));
+        return find(volume).isPresent()
+                ? own.toList()
+                : Stream.concat(own, NamedSnapshot.named(cluster, Names.ofSource(volume)).stream())
+                        .toList();
+    }
+
+    /** Returns when the volume's coordinator uses the new policy. Mirrors are copied afterwards. */
+    private Done modify(ControllerCalls.Modify wanted) {
+        String name = Requests.required(wanted.volume(), "volume_id");
+        return locks.run(
+                name,
+                () -> {
+                    cluster.access()
+                            .withClient(metadata ->
+                                    new VolumePolicyChange(MetadataRequests.over(metadata), name)
+                                            .run(policy ->
+                                                    StorageClass.modified(
+                                                            policy, wanted.mutable())));
+                    label(name, StorageClass.labels(Map.of(), wanted.mutable()));
+                    return new Done();
+                });
+    }
+
+    private Expanded grow(ControllerCalls.Expand wanted) {
+        String name = Requests.required(wanted.volume(), "volume_id");
+        Range range =
+                wanted.range().orElseThrow(() -> Requests.invalid("'capacity_range' is missing"));
+        wanted.capability().ifPresent(use -> Requests.required(Optional.of(use)));
+        return locks.run(
+                name,
+                () -> {
+                    long has = view(name).volume().sizeBytes();
+                    long size = range.required() <= has ? has : Sizes.of(range, has);
+                    if (!Sizes.fit(range, size)) {
+                        throw new CallFailure(
+                                Status.OUT_OF_RANGE,
+                                "volume '%s' has a size of %s and cannot shrink"
+                                        .formatted(name, new ByteSize(has)));
+                    }
+                    cluster.grow(name, size); // even if unchanged: nodes may not know the size yet
+                    // Also for raw block volumes: a loop device does not follow its file or disk.
+                    return new Expanded(size, true);
+                });
+    }
+
+    private Validated validate(Validate request) {
+        String name = Requests.required(request.volume(), "volume_id");
+        if (request.capabilities().isEmpty()) {
+            throw Requests.invalid("'volume_capabilities' is missing");
+        }
+        VolumePolicy policy = view(name).volume().policy();
+        Optional<String> problem =
+                request.capabilities().stream()
+                        .flatMap(use -> Requests.problem(use).stream())
+                        .findFirst()
+                        .or(() -> problem(policy, request.mutable()));
+        return problem.isPresent()
+                ? new Validated(Optional.empty(), problem.get())
+                : new Validated(
+                        Optional.of(
+                                new Confirmed(
+                                        request.context(),
+                                        request.capabilities(),
+                                        request.parameters(),
+                                        request.mutable())),
+                        "");
+    }
+
+    /** Why a volume cannot take these mutable parameters; empty if it can. */
+    private static Optional<String> problem(VolumePolicy policy, Map<String, String> mutable) {
+        try {
+            StorageClass.modified(policy, mutable);
+            return Optional.empty();
+        } catch (CallFailure e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Capacity capacity(GetCapacity request) {
+        VolumePolicy policy = StorageClass.policy(request.parameters(), Map.of());
+        FreeCapacity free =
+                zones.serves(request.topology())
+                        ? FreeCapacity.of(
+                                cluster.ask(new Query.ListServers(true), Answer.Servers.class),
+                                policy)
+                        : FreeCapacity.NONE;
+        return new Capacity(
+                free.availableBytes(), Optional.of(new ControllerCalls.Bytes(free.largestBytes())));
+    }
+}

@@ -1,0 +1,450 @@
+package io.ashlar.ops.csi.node;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.PublishedName;
+import io.ashlar.common.rpc.CallFailure;
+import io.ashlar.common.rpc.Status;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.Publications.Publication;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.csi.message.AccessMode;
+import io.ashlar.ops.csi.message.Capability;
+import io.ashlar.ops.csi.message.ControllerCalls.Done;
+import io.ashlar.ops.csi.message.IdentityCalls.Nothing;
+import io.ashlar.ops.csi.message.NodeCalls.Expand;
+import io.ashlar.ops.csi.message.NodeCalls.Expanded;
+import io.ashlar.ops.csi.message.NodeCalls.Info;
+import io.ashlar.ops.csi.message.NodeCalls.Leave;
+import io.ashlar.ops.csi.message.NodeCalls.Publish;
+import io.ashlar.ops.csi.message.NodeCalls.Stage;
+import io.ashlar.ops.csi.message.NodeCalls.Stats;
+import io.ashlar.ops.csi.message.NodeCalls.Usages;
+import io.ashlar.ops.csi.message.Volume;
+import io.ashlar.ops.csi.message.Volume.Topology;
+import io.ashlar.ops.csi.node.Disks.Disk;
+import io.ashlar.ops.csi.node.MountTable.Mounted;
+import io.ashlar.ops.csi.publish.Publishing;
+import io.ashlar.ops.csi.service.ClusterCalls;
+import io.ashlar.ops.csi.service.Methods;
+import io.ashlar.ops.csi.service.OperationLocks;
+import io.ashlar.ops.csi.service.Requests;
+import io.ashlar.ops.csi.service.ServiceCapabilities;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The CSI Node service. Staging attaches a volume and, unless it is a raw block volume, mounts it
+ * at the staging path. Publishing bind-mounts it at the workload's path.
+ */
+public final class Node {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Node.class);
+
+    private static final String DEFAULT_FS_TYPE = "ext4";
+
+    /**
+     * The properties of this node.
+     *
+     * @param mostVolumes the maximum number of attached volumes; 0 for no limit
+     */
+    public record Description(String id, long mostVolumes, Supplier<Optional<Topology>> topology) {}
+
+    private final Description here;
+    private final ClusterCalls cluster;
+    private final Disks disks;
+    private final DeviceReservations reservations;
+    private final Trims trims;
+    private final OperationLocks locks = new OperationLocks();
+
+    /** Volumes whose final sync has failed and whose failure was already reported to the caller. */
+    private final Set<String> knownLost = ConcurrentHashMap.newKeySet();
+
+    public Node(Description here, ClusterCalls cluster, Disks disks, Trims trims) {
+        this.trims = trims;
+        this.here = here;
+        this.cluster = cluster;
+        this.disks = disks;
+        this.reservations = new DeviceReservations(disks);
+    }
+
+    public void addTo(Methods methods) {
+        methods.add("Node/NodeGetInfo", Nothing.class, _ -> info());
+        methods.add("Node/NodeGetCapabilities", Nothing.class, _ -> ServiceCapabilities.ofNode());
+        methods.add("Node/NodeStageVolume", Stage.class, this::stage);
+        methods.add("Node/NodeUnstageVolume", Leave.class, this::unstage);
+        methods.add("Node/NodePublishVolume", Publish.class, this::publish);
+        methods.add("Node/NodeUnpublishVolume", Leave.class, this::unpublish);
+        methods.add("Node/NodeGetVolumeStats", Stats.class, this::stats);
+        methods.add("Node/NodeExpandVolume", Expand.class, this::expand);
+    }
+
+    private Info info() {
+        return new Info(here.id(), here.mostVolumes(), here.topology().get());
+    }
+
+    private VolumeRow row(String volume) {
+        return cluster.ask(new Query.ShowVolume(volume), Answer.Volume.class).view().volume();
+    }
+
+    private static String type(Capability capability) {
+        return capability
+                .mount()
+                .map(Capability.Mount::fsType)
+                .filter(type -> !type.isEmpty())
+                .orElse(DEFAULT_FS_TYPE);
+    }
+
+    // ---- staging ----
+
+    private Done stage(Stage request) {
+        String volume = Requests.required(request.volume(), "volume_id");
+        Path staging = Path.of(Requests.required(request.staging(), "staging_target_path"));
+        Capability capability = Requests.required(request.capability());
+        VolumeRow row = row(volume);
+        String export = request.published().getOrDefault(Publishing.EXPORT, "");
+        if (export.isEmpty()) {
+            throw new CallFailure(
+                    Status.FAILED_PRECONDITION,
+                    "'publish_context' has no export: publish it first");
+        }
+        boolean readOnly =
+                capability.mode().readOnly()
+                        || publication(row, export).filter(Publication::readOnly).isPresent();
+        return locks.run(
+                volume,
+                () -> {
+                    Path device = attached(row, export, request.published(), readOnly, staging);
+                    if (capability.mount().isPresent()) {
+                        reservations.during(
+                                volume, device, () -> mount(device, staging, capability, readOnly));
+                    }
+                    return new Done();
+                });
+    }
+
+    private Path attached(
+            VolumeRow row,
+            String export,
+            Map<String, String> context,
+            boolean readOnly,
+            Path staging) {
+        String volume = row.name();
+        Optional<Disk> disk = disks.find(volume);
+        if (disk.filter(has -> has.isOf(row) && has.export().equals(export)).isPresent()) {
+            return disk.get().device();
+        }
+        disk.ifPresent(old -> detachRevoked(volume, old));
+        if (disks.removesDevices() && MountTable.read().at(staging).isPresent()) {
+            FileSystems.unmountLazily(staging); // its device is gone
+        }
+        return disks.attach(volume, context, readOnly);
+    }
+
+    /** Detaches the device of a revoked publication. Its writes no longer reach the volume. */
+    private void detachRevoked(String volume, Disk old) {
+        // The mount of a device node keeps its reservation, until its workload has ended.
+        List<Path> mountPoints =
+                disks.removesDevices()
+                        ? MountTable.read().fileSystemsOf(old.device())
+                        : mountPoints(old.device());
+        // If the kernel has removed the device meanwhile, another volume may have its name.
+        boolean same = !disks.removesDevices() || disks.find(volume).equals(Optional.of(old));
+        detach(volume, old);
+        if (same) {
+            mountPoints.forEach(FileSystems::unmountLazily);
+        }
+    }
+
+    private void detach(String volume, Disk disk) {
+        if (!disks.removesDevices()) {
+            LoopDevices.findReadOnlyOver(disk.device()).ifPresent(LoopDevices::remove);
+        }
+        disks.detach(volume);
+    }
+
+    /** The mount points of a disk and of the read-only loop device over it. */
+    private static List<Path> mountPoints(Path device) {
+        MountTable mounts = MountTable.read();
+        return Stream.concat(Stream.of(device), LoopDevices.findReadOnlyOver(device).stream())
+                .flatMap(each -> mounts.mountPointsOf(each).stream())
+                .toList();
+    }
+
+    /** Detaches the volume if this node is fenced, so that blocked requests fail. */
+    private void detachIfFenced(String volume) {
+        disks.find(volume)
+                .filter(disk -> fenced(volume, disk))
+                .ifPresent(disk -> detachRevoked(volume, disk));
+    }
+
+    /**
+     * Whether this node's publication was revoked, or its volume deleted. False if the metadata
+     * group is unreachable.
+     */
+    private boolean fenced(String volume, Disk disk) {
+        try {
+            VolumeRow row = row(volume);
+            return !disk.isOf(row) || publication(row, disk.export()).isEmpty();
+        } catch (StorageException e) {
+            return e.code() == ErrorCode.NOT_FOUND;
+        }
+    }
+
+    private static Optional<Publication> publication(VolumeRow volume, String export) {
+        return volume.publications().rows().stream()
+                .filter(row ->
+                        new PublishedName(volume.name(), row.number()).toString().equals(export))
+                .findAny();
+    }
+
+    private static void mount(Path device, Path staging, Capability capability, boolean readOnly) {
+        String type = type(capability);
+        Optional<Mounted> existing = MountTable.read().at(staging);
+        if (existing.isEmpty()) {
+            if (!readOnly) {
+                FileSystems.prepare(device, type);
+            }
+            List<String> flags = capability.mount().map(Capability.Mount::flags).orElse(List.of());
+            FileSystems.mount(device, staging, type, flags, readOnly);
+        } else if (!existing.get().isOf(device) || !existing.get().fsType().equals(type)) {
+            throw new CallFailure(
+                    Status.ALREADY_EXISTS,
+                    "%s is already a mount of %s (%s)"
+                            .formatted(staging, existing.get().source(), existing.get().fsType()));
+        }
+        // It may be a clone of a smaller volume, and an earlier call may have failed at this step.
+        growFileSystem(device);
+    }
+
+    /** Grows the file system on a device through one of its writable mounts, if it has one. */
+    private static void growFileSystem(Path device) {
+        MountTable.read().rows().stream()
+                .filter(mount -> mount.isOf(device) && !mount.isNode(device) && !mount.readOnly())
+                .findFirst()
+                .ifPresent(mount -> FileSystems.grow(device, mount.at(), mount.fsType()));
+    }
+
+    /** Runs a call that unmounts a volume, while no trim keeps it busy. */
+    private Done unmounting(String volume, Function<Trims.Pause, Done> call) {
+        return locks.run(
+                volume,
+                () -> {
+                    try (Trims.Pause pause = trims.pause(volume)) {
+                        return call.apply(pause);
+                    }
+                });
+    }
+
+    private Done unstage(Leave request) {
+        String volume = Requests.required(request.volume(), "volume_id");
+        Path staging = Path.of(Requests.required(request.path(), "staging_target_path"));
+        return unmounting(
+                volume,
+                pause -> {
+                    detachIfFenced(volume);
+                    Optional<Disk> disk = disks.find(volume);
+                    disk.ifPresent(existing -> sync(volume, existing.device(), staging));
+                    pause.release(staging);
+                    FileSystems.clear(staging);
+                    if (disk.isPresent()) {
+                        List<Path> users = mountPoints(disk.get().device());
+                        if (!users.isEmpty()) {
+                            throw new CallFailure(
+                                    Status.FAILED_PRECONDITION,
+                                    "volume '%s' is still published at %s"
+                                            .formatted(volume, users));
+                        }
+                        detach(volume, disk.get());
+                    } else {
+                        disks.detach(volume); // clean up after a failed attach
+                    }
+                    reservations.releaseUnused();
+                    knownLost.remove(volume);
+                    return new Done();
+                });
+    }
+
+    /**
+     * Flushes a volume before it is unstaged. Unmounting is not enough: it flushes only the last
+     * mount, and other mount namespaces may still have the file system. The kernel does not retry
+     * failed writes, so the first failure is reported to the caller and the next call proceeds.
+     */
+    private void sync(String volume, Path device, Path staging) {
+        try {
+            if (MountTable.read()
+                    .at(staging)
+                    .filter(existing -> existing.isOf(device))
+                    .isPresent()) {
+                FileSystems.sync(staging);
+            }
+            FileSystems.syncDevice(device);
+        } catch (StorageException e) {
+            if (knownLost.add(volume)) {
+                throw e;
+            }
+            LOG.error(
+                    "volume '{}' is being unstaged although its last writes were lost: {}",
+                    volume,
+                    e.getMessage());
+        }
+    }
+
+    // ---- publishing ----
+
+    private Done publish(Publish request) {
+        String volume = Requests.required(request.volume(), "volume_id");
+        Path target = Path.of(Requests.required(request.target(), "target_path"));
+        Capability capability = Requests.required(request.capability());
+        if (request.staging().isEmpty()) {
+            throw new CallFailure(
+                    Status.FAILED_PRECONDITION, "'staging_target_path' is missing: stage it first");
+        }
+        Path staging = Path.of(request.staging());
+
+        return locks.run(
+                volume,
+                () -> {
+                    Path device = staged(volume);
+                    reservations.during(
+                            volume,
+                            device,
+                            () -> bind(request, capability, device, staging, target));
+                    return new Done();
+                });
+    }
+
+    private void bind(
+            Publish request, Capability capability, Path device, Path staging, Path target) {
+        boolean writable = !Usage.readOnly(device);
+        boolean readOnly = !writable || request.readOnly() || capability.mode().readOnly();
+        boolean block = capability.block().isPresent();
+        // A read-only mount of a device node does not prevent writes to the device.
+        Path exposed = block && readOnly && writable ? LoopDevices.readOnlyOver(device) : device;
+        MountTable mounts = MountTable.read();
+        Optional<Mounted> existing = mounts.at(target);
+        if (existing.isPresent()) {
+            checkSame(existing.get(), exposed, capability, readOnly);
+            return;
+        }
+        checkExclusive(device, staging, capability);
+        if (block) {
+            reservations.bindNode(request.volume(), device, exposed, target, readOnly);
+        } else if (mounts.at(staging).filter(mount -> mount.isOf(device)).isPresent()) {
+            FileSystems.bind(staging, target, readOnly);
+        } else {
+            throw notStaged(request.volume());
+        }
+    }
+
+    private Path staged(String volume) {
+        Optional<Disk> disk = disks.find(volume);
+        if (disk.isEmpty()) {
+            row(volume); // throws NOT_FOUND if the volume does not exist
+            throw notStaged(volume);
+        }
+        return disk.get().device();
+    }
+
+    private static CallFailure notStaged(String volume) {
+        return new CallFailure(
+                Status.FAILED_PRECONDITION, "volume '" + volume + "' is not staged on this node");
+    }
+
+    private static void checkSame(
+            Mounted existing, Path device, Capability capability, boolean readOnly) {
+        if (!existing.isOf(device)
+                || existing.isNode(device) != capability.block().isPresent()
+                || existing.readOnly() != readOnly) {
+            throw new CallFailure(
+                    Status.ALREADY_EXISTS,
+                    existing.at() + " is already mounted with another source or mode");
+        }
+    }
+
+    private static void checkExclusive(Path device, Path staging, Capability capability) {
+        boolean alone = mountPoints(device).stream().allMatch(at -> at.equals(staging));
+        if (capability.mode() == AccessMode.SINGLE_NODE_SINGLE_WRITER && !alone) {
+            throw new CallFailure(
+                    Status.FAILED_PRECONDITION,
+                    "another workload has exclusive access to the volume");
+        }
+    }
+
+    private Done unpublish(Leave request) {
+        String volume = Requests.required(request.volume(), "volume_id");
+        Path target = Path.of(Requests.required(request.path(), "target_path"));
+        return unmounting(
+                volume,
+                pause -> {
+                    detachIfFenced(volume);
+                    pause.release(target);
+                    FileSystems.clear(target);
+                    reservations.releaseUnused();
+                    return new Done();
+                });
+    }
+
+    // ---- statistics and expansion ----
+
+    private Usages stats(Stats request) {
+        String volume = Requests.required(request.volume(), "volume_id");
+        Path path = Path.of(Requests.required(request.path(), "volume_path"));
+        if (disks.isLost(volume)) {
+            return new Usages(
+                    Usage.ofSize(0),
+                    Optional.of(
+                            new Volume.Condition(
+                                    true,
+                                    "the volume's device is gone; this node was probably fenced")));
+        }
+        Disk disk = at(volume, path);
+        return new Usages(
+                Usage.of(path, disk.device()),
+                Optional.of(
+                        fenced(volume, disk)
+                                ? new Volume.Condition(
+                                        true,
+                                        "this node is fenced: the volume is no longer published to"
+                                                + " it")
+                                : new Volume.Condition(
+                                        false, "the volume is published to this node")));
+    }
+
+    /** The volume's disk, which must be mounted at the given path. */
+    private Disk at(String volume, Path path) {
+        return disks.find(volume)
+                .filter(disk -> mountPoints(disk.device()).contains(path))
+                .orElseThrow(() ->
+                        new CallFailure(
+                                Status.NOT_FOUND,
+                                "volume '%s' is not mounted at %s".formatted(volume, path)));
+    }
+
+    private Expanded expand(Expand request) {
+        String volume = Requests.required(request.volume(), "volume_id");
+        Path path = Path.of(Requests.required(request.path(), "volume_path"));
+        return locks.run(
+                volume,
+                () -> {
+                    long bytes = row(volume).sizeBytes();
+                    Disk disk = at(volume, path);
+                    if (Usage.size(disk.device()) < bytes) {
+                        disks.grow(volume, bytes);
+                    }
+                    LoopDevices.findReadOnlyOver(disk.device()).ifPresent(LoopDevices::grow);
+                    growFileSystem(disk.device());
+                    return new Expanded(bytes);
+                });
+    }
+}

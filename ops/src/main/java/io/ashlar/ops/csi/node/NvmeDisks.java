@@ -1,0 +1,341 @@
+package io.ashlar.ops.csi.node;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.Reason;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.NodeNqn;
+import io.ashlar.ops.csi.node.NvmeHost.Controller;
+import io.ashlar.ops.csi.publish.NvmeTarget;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Attaches volumes with the kernel's NVMe over TCP driver, through several servers each. The kernel
+ * fails over and reconnects without this process. It cannot follow a server to a new address, so
+ * one thread repairs the paths of all volumes.
+ */
+public final class NvmeDisks implements Disks {
+
+    /** The metadata group's view of a publication. */
+    public interface Servers {
+        /** Returns its current addresses, or empty if it has ended. */
+        Optional<List<HostPort>> of(String volume, NvmeTarget target);
+    }
+
+    /** How long the kernel may take to add, resize or remove a device. */
+    public static final Duration DEVICE_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final Logger LOG = LoggerFactory.getLogger(NvmeDisks.class);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+    private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(5);
+
+    /** After this many checks, complete paths are compared with the servers' list too. */
+    static final int CHECKS_PER_REFRESH = 24;
+
+    private static final int LOCKS = 64;
+
+    private final NvmeHost host;
+    private final String node;
+    private final NvmeNotes notes;
+    private final Servers servers;
+    private final Duration timeout;
+
+    /** Keep the repair thread from changing a volume's controllers while a call does. */
+    private final List<Object> locks = Stream.generate(Object::new).limit(LOCKS).toList();
+
+    /** How many paths each volume should have, as last learned from the metadata group. */
+    private final Map<String, Integer> wantedPaths = new ConcurrentHashMap<>();
+
+    private volatile boolean closed;
+    private long checks;
+
+    public NvmeDisks(
+            NvmeHost host, String node, NvmeNotes notes, Servers servers, Duration timeout) {
+        this.host = host;
+        this.node = node;
+        this.notes = notes;
+        this.servers = servers;
+        this.timeout = timeout;
+    }
+
+    private Object lock(String volume) {
+        return locks.get(Math.floorMod(volume.hashCode(), LOCKS));
+    }
+
+    @Override
+    public Path attach(String volume, Map<String, String> context, boolean readOnly) {
+        NvmeTarget target = NvmeTarget.of(context); // servers protect a read-only publication
+        host.checkUsable();
+        List<HostPort> addresses = addresses(volume, target);
+        boolean isNew = device(target).isEmpty();
+        synchronized (lock(volume)) {
+            if (!notes.read(volume).equals(Optional.of(target))) {
+                detach(volume);
+                notes.write(volume, target); // first, so that a new process finds every controller
+            }
+            removeEarlierControllers(volume, target);
+            List<String> failures = connect(volume, target, addresses);
+            if (own(target).isEmpty()) {
+                throw new StorageException(
+                        ErrorCode.UNAVAILABLE,
+                        "cannot connect to any NVMe address of volume '%s': %s"
+                                .formatted(volume, failures));
+            }
+        }
+        await(() -> device(target).isPresent(), volume, "has no device yet");
+        Path device = device(volume, target);
+        if (isNew) {
+            try {
+                host.declareNew(device);
+            } catch (IOException e) {
+                LOG.warn(
+                        "volume '{}': after a power cut, its first flush may fail: {}",
+                        volume,
+                        Reason.of(e));
+            }
+        }
+        return device;
+    }
+
+    /**
+     * The kernel makes one device of all paths to a subsystem, whatever their host NQNs. The writes
+     * that wait in an earlier device would therefore use the new paths.
+     */
+    private void removeEarlierControllers(String volume, NvmeTarget target) {
+        Supplier<List<Controller>> others =
+                () ->
+                        host.controllers(target.subsystem().toString()::equals).stream()
+                                .filter(each -> !each.hostNqn().equals(target.hostNqn(node)))
+                                .toList();
+        for (Controller each : others.get()) {
+            if (!NodeNqn.withoutNumber(each.hostNqn()).equals(node)) {
+                throw new StorageException(
+                        ErrorCode.IN_USE,
+                        "this machine has connected volume '%s' as %s; run 'nvme disconnect -n %s'"
+                                .formatted(volume, each.hostNqn(), target.subsystem()));
+            }
+            host.disconnect(each);
+        }
+        await(() -> others.get().isEmpty(), volume, "is still connected");
+    }
+
+    /** The controllers of a publication. */
+    private List<Controller> own(NvmeTarget target) {
+        return own(target, host.controllers(target.subsystem().toString()::equals));
+    }
+
+    private List<Controller> own(NvmeTarget target, List<Controller> all) {
+        String subsystem = target.subsystem().toString();
+        String hostNqn = target.hostNqn(node);
+        return all.stream()
+                .filter(each -> each.subsystem().equals(subsystem))
+                .filter(each -> each.hostNqn().equals(hostNqn))
+                .toList();
+    }
+
+    /** Empty also if the subsystem's device belongs to another publication. */
+    private Optional<Path> device(NvmeTarget target) {
+        return host.device(target.uuid()).filter(_ -> !own(target).isEmpty());
+    }
+
+    /** Prefers the current addresses, because the publish context may be days old. */
+    private List<HostPort> addresses(String volume, NvmeTarget target) {
+        Optional<List<HostPort>> current;
+        try {
+            current = servers.of(volume, target);
+        } catch (StorageException e) {
+            LOG.warn("volume '{}': using the published addresses: {}", volume, e.getMessage());
+            return target.addresses();
+        }
+        return current.orElseThrow(() ->
+                new StorageException(
+                        ErrorCode.FENCED, "publication " + target.export() + " has ended"));
+    }
+
+    private Path device(String volume, NvmeTarget target) {
+        return device(target).orElseThrow(() -> unavailable(volume, "has no device"));
+    }
+
+    /** Makes a volume's controllers match a list of servers, and returns the failed connections. */
+    private List<String> connect(String volume, NvmeTarget target, List<HostPort> addresses) {
+        wantedPaths.put(volume, addresses.size());
+        List<HostPort> wanted = addresses.stream().flatMap(NvmeDisks::resolved).toList();
+        List<Controller> kept = new ArrayList<>(own(target));
+        // 1. Delete, because the kernel refuses a server's new address while the controller for
+        // its old one has the same controller id. The device must keep one path.
+        for (Controller each : List.copyOf(kept)) {
+            boolean obsolete = !each.live() && !wanted.contains(each.address());
+            boolean last =
+                    each.hasNamespace()
+                            && kept.stream().filter(Controller::hasNamespace).count() == 1;
+            if (obsolete && !last) {
+                host.disconnect(each);
+                kept.remove(each);
+            }
+        }
+        // 2. Connect.
+        List<String> failures = new ArrayList<>();
+        for (HostPort address : wanted) {
+            if (kept.stream().noneMatch(each -> each.address().equals(address))) {
+                try {
+                    host.connect(target.subsystem(), target.hostNqn(node), address);
+                } catch (StorageException e) {
+                    LOG.warn("volume '{}' lacks a path: {}", volume, e.getMessage());
+                    failures.add(Reason.of(e));
+                }
+            }
+        }
+        return failures;
+    }
+
+    /** The kernel accepts no names. */
+    private static Stream<HostPort> resolved(HostPort address) {
+        InetSocketAddress socket = address.resolve();
+        if (socket.isUnresolved()) {
+            LOG.warn("cannot resolve the NVMe address {}", address);
+            return Stream.empty();
+        }
+        return Stream.of(new HostPort(socket.getAddress().getHostAddress(), address.port()));
+    }
+
+    @Override
+    public Optional<Disk> find(String volume) {
+        return notes.read(volume)
+                .flatMap(target ->
+                        device(target)
+                                .map(device ->
+                                        new Disk(
+                                                device,
+                                                target.export(),
+                                                Optional.of(target.subsystem().volume().value()))));
+    }
+
+    @Override
+    public boolean removesDevices() {
+        return true;
+    }
+
+    @Override
+    public boolean isLost(String volume) {
+        return notes.read(volume).filter(each -> device(each).isEmpty()).isPresent();
+    }
+
+    @Override
+    public void detach(String volume) {
+        synchronized (lock(volume)) {
+            notes.read(volume).ifPresent(target -> disconnect(volume, target));
+            notes.delete(volume);
+            wantedPaths.remove(volume);
+        }
+    }
+
+    private void disconnect(String volume, NvmeTarget target) {
+        own(target).forEach(host::disconnect);
+        await(() -> own(target).isEmpty(), volume, "is still connected");
+    }
+
+    @Override
+    public void grow(String volume, long bytes) {
+        NvmeTarget target =
+                notes.read(volume).orElseThrow(() -> unavailable(volume, "is not attached"));
+        Path device = device(volume, target);
+        own(target).forEach(host::rescan);
+        await(() -> host.size(device) >= bytes, volume, "does not have its new size yet");
+    }
+
+    private void await(BooleanSupplier done, String volume, String otherwise) {
+        long begun = System.nanoTime();
+        while (!done.getAsBoolean()) {
+            if (System.nanoTime() - begun >= timeout.toNanos()) {
+                throw unavailable(volume, otherwise);
+            }
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        }
+    }
+
+    private static StorageException unavailable(String volume, String problem) {
+        return new StorageException(ErrorCode.UNAVAILABLE, "volume '" + volume + "' " + problem);
+    }
+
+    /** Starts the thread that repairs paths until {@link #close}. */
+    public NvmeDisks startRepairs() {
+        Thread.ofPlatform()
+                .daemon()
+                .name("nvme-paths")
+                .start(() -> {
+                    while (!closed) {
+                        logFailure("the attached volumes", this::repair);
+                        LockSupport.parkNanos(REPAIR_INTERVAL.toNanos());
+                    }
+                });
+        return this;
+    }
+
+    /**
+     * Checks each volume once. It asks the metadata group about those that lack a path, and rarely
+     * about the others, whose servers change with a drain.
+     */
+    void repair() {
+        if (++checks % CHECKS_PER_REFRESH == 0) {
+            wantedPaths.clear();
+        }
+        List<Controller> all = host.controllers(_ -> true);
+        for (String volume : notes.volumes()) {
+            logFailure(
+                    volume, () -> notes.read(volume).ifPresent(each -> repair(volume, each, all)));
+        }
+    }
+
+    private static void logFailure(String subject, Runnable repair) {
+        try {
+            repair.run();
+        } catch (RuntimeException e) {
+            LOG.warn("cannot repair the NVMe paths of {}: {}", subject, Reason.of(e));
+        }
+    }
+
+    private void repair(String volume, NvmeTarget target, List<Controller> all) {
+        List<Controller> controllers = own(target, all);
+        boolean complete =
+                controllers.stream().allMatch(Controller::live)
+                        && controllers.size()
+                                >= wantedPaths.getOrDefault(volume, Integer.MAX_VALUE);
+        // Without controllers the device is gone, and a new one would not help its users.
+        if (controllers.isEmpty() || complete) {
+            return;
+        }
+        Optional<List<HostPort>> addresses = servers.of(volume, target);
+        synchronized (lock(volume)) {
+            if (!notes.read(volume).equals(Optional.of(target)) || own(target).isEmpty()) {
+                return;
+            }
+            if (addresses.isPresent()) {
+                connect(volume, target, addresses.get());
+            } else {
+                // Some kernels retry a refused path, and its requests would wait.
+                LOG.warn("volume '{}' is no longer published to this node; disconnecting", volume);
+                disconnect(volume, target);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+    }
+}

@@ -1,0 +1,56 @@
+package io.ashlar.ops.csi.node;
+
+import io.ashlar.ops.csi.message.NodeCalls;
+import io.ashlar.ops.tool.Tool;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Reads the size and usage of an attached volume. */
+final class Usage {
+
+    private static final int BYTES = 1;
+    private static final int INODES = 2;
+
+    private static final Tool STAT = new Tool("stat", "coreutils");
+    private static final Tool BLOCKDEV = new Tool("blockdev", "util-linux");
+
+    private Usage() {}
+
+    /** The usage of the file system at a path, or just the size of a raw block volume. */
+    static List<NodeCalls.Usage> of(Path path, Path device) {
+        if (!Files.isDirectory(path)) {
+            return ofSize(size(device));
+        }
+        long[] fields =
+                Stream.of(
+                                STAT.run("--file-system", "--format=%S %b %f %a %c %d", "" + path)
+                                        .strip()
+                                        .split(" ", -1))
+                        .mapToLong(Long::parseLong)
+                        .toArray();
+        long unit = fields[0];
+        long blocks = fields[1];
+        long free = fields[2];
+        long available = fields[3];
+        long inodes = fields[4];
+        long freeInodes = fields[5];
+        return List.of(
+                new NodeCalls.Usage(available * unit, blocks * unit, (blocks - free) * unit, BYTES),
+                new NodeCalls.Usage(freeInodes, inodes, inodes - freeInodes, INODES));
+    }
+
+    /** The usage of a volume of which only the size is known. */
+    static List<NodeCalls.Usage> ofSize(long bytes) {
+        return List.of(new NodeCalls.Usage(0, bytes, 0, BYTES));
+    }
+
+    static boolean readOnly(Path device) {
+        return BLOCKDEV.run("--getro", device.toString()).strip().equals("1");
+    }
+
+    static long size(Path device) {
+        return Long.parseLong(BLOCKDEV.run("--getsize64", device.toString()).strip());
+    }
+}

@@ -1,0 +1,125 @@
+package io.ashlar.ops.csi.publish;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.NodeNqn;
+import io.ashlar.common.rpc.CallFailure;
+import io.ashlar.common.rpc.Status;
+import io.ashlar.ops.action.volume.VolumePublication;
+import io.ashlar.ops.csi.message.Capability;
+import io.ashlar.ops.csi.message.ControllerCalls.Done;
+import io.ashlar.ops.csi.message.ControllerCalls.Publish;
+import io.ashlar.ops.csi.message.ControllerCalls.Published;
+import io.ashlar.ops.csi.message.ControllerCalls.Unpublish;
+import io.ashlar.ops.csi.service.ClusterCalls;
+import io.ashlar.ops.csi.service.Methods;
+import io.ashlar.ops.csi.service.OperationLocks;
+import io.ashlar.ops.csi.service.Requests;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Implements the CSI Controller calls that grant and revoke a node's access to a volume. A publish
+ * call gives the node an NBD export name to connect to, and returns only once a storage server
+ * accepts that name. By then, any node whose access was revoked is fenced and can no longer write.
+ *
+ * <p>A node that attaches with NVMe gets an {@link NvmeTarget}, and connects as a {@link NodeNqn}.
+ * The server that admits it fences the earlier nodes first.
+ */
+public final class Publishing {
+
+    /** Prefix of this driver's node ids, which distinguishes them from other drivers' ids. */
+    public static final String NODE = "node:";
+
+    /** Key in the publish context for the NBD export name that the node must use. */
+    public static final String EXPORT = "export";
+
+    private final ClusterCalls cluster;
+    private final OperationLocks locks;
+
+    public Publishing(ClusterCalls cluster, OperationLocks locks) {
+        this.cluster = cluster;
+        this.locks = locks;
+    }
+
+    /** The id of a node that attaches with NVMe. */
+    public static String nvmeNodeId(String name) {
+        return NodeNqn.nodeId(name)
+                .orElseThrow(() ->
+                        new StorageException(
+                                ErrorCode.INVALID,
+                                "with --attach nvme, --node must have 1 to 177 letters, digits, '.', '_' or '-'"));
+    }
+
+    /** The export name in the publish context of a node that attaches with NBD. */
+    public static String nbdExport(Map<String, String> context) {
+        if (NvmeTarget.isIn(context)) {
+            throw new CallFailure(
+                    Status.FAILED_PRECONDITION,
+                    "the volume was published for NVMe, but this node attaches with NBD: publish it again");
+        }
+        return context.getOrDefault(EXPORT, "");
+    }
+
+    public void addTo(Methods methods) {
+        methods.add("Controller/ControllerPublishVolume", Publish.class, this::publish);
+        methods.add("Controller/ControllerUnpublishVolume", Unpublish.class, this::unpublish);
+    }
+
+    private Published publish(Publish wanted) {
+        String volume = Requests.required(wanted.volume(), "volume_id");
+        String node = Requests.required(wanted.node(), "node_id");
+        Capability use = Requests.required(wanted.capability());
+        boolean readOnly = wanted.readOnly() || use.mode().readOnly();
+        if (!node.startsWith(NODE) && !NodeNqn.isNodeId(node)) {
+            throw new CallFailure(
+                    Status.NOT_FOUND, "'" + node + "' is not a node id of this driver");
+        }
+        return locks.run(
+                volume,
+                () -> {
+                    if (NodeNqn.isNodeId(node)) {
+                        return new Published(
+                                new NvmePublications(cluster, node)
+                                        .publish(volume, readOnly, use.mode().manyNodes())
+                                        .context());
+                    }
+                    String export =
+                            publication(volume).publish(node, readOnly, use.mode().manyNodes());
+                    cluster.awaitServed(volume, export, node.substring(NODE.length()));
+                    return new Published(Map.of(EXPORT, export));
+                });
+    }
+
+    private Done unpublish(Unpublish wanted) {
+        String volume = Requests.required(wanted.volume(), "volume_id");
+        return locks.run(
+                volume,
+                () -> {
+                    try {
+                        ids(wanted.node()).forEach(publication(volume)::unpublish);
+                        cluster.awaitHeard(volume);
+                    } catch (StorageException e) {
+                        if (e.code() != ErrorCode.NOT_FOUND) {
+                            throw e;
+                        }
+                    }
+                    return new Done();
+                });
+    }
+
+    /** A node has one id for each protocol, and may have changed its protocol since publishing. */
+    private static List<String> ids(String node) {
+        Optional<String> other =
+                node.startsWith(NODE)
+                        ? NodeNqn.nodeId(node.substring(NODE.length()))
+                        : NodeNqn.nodeName(node).map(name -> NODE + name);
+        return Stream.concat(Stream.of(node), other.stream()).toList();
+    }
+
+    private VolumePublication publication(String volume) {
+        return new VolumePublication(cluster, volume);
+    }
+}

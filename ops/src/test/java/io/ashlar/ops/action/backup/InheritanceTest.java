@@ -1,0 +1,283 @@
+package io.ashlar.ops.action.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.config.Period;
+import io.ashlar.common.config.TlsFiles;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.model.AppliedSchedule;
+import io.ashlar.metadata.model.BackupTask;
+import io.ashlar.metadata.model.DeviceClass;
+import io.ashlar.metadata.model.DiskIdentity;
+import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.ScheduleSettings;
+import io.ashlar.metadata.model.VolumeLimits;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.action.BackupStoreAccess;
+import io.ashlar.ops.action.ClusterAccess;
+import io.ashlar.ops.action.backup.RestoreOptions.Caller;
+import io.ashlar.ops.action.volume.CopyWarnings;
+import io.ashlar.ops.action.volume.DiskIdentities;
+import io.ashlar.ops.action.volume.PolicyChange;
+import io.ashlar.ops.action.volume.VolumeCreation;
+import io.ashlar.ops.action.volume.VolumeDeletion;
+import io.ashlar.ops.backup.Backup;
+import io.ashlar.ops.backup.Backups;
+import io.ashlar.ops.backup.SampleBackups;
+import io.ashlar.ops.cluster.MetadataRequests;
+import io.ashlar.ops.runner.TestCatalog;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a restored volume or a clone gets from its original, with an in-memory metadata group. */
+class InheritanceTest implements ClusterAccess {
+    private static final Recurrence DAILY = new Recurrence(Period.parse("1d"), 7200);
+    private static final Map<String, String> GOLD = Map.of("tier", "gold");
+    private static final AppliedSchedule SNAPSHOTS =
+            new AppliedSchedule(ScheduleSettings.ofSnapshots(DAILY, 5), false, false, false);
+    private static final AppliedSchedule BACKUPS =
+            new AppliedSchedule(backupsTo("/store"), false, false, true);
+
+    private final TestCatalog catalog = new TestCatalog();
+    private final List<String> warnings = new ArrayList<>();
+    private Backup backup = backupOfDeleted("db");
+    private VolumePolicy policy = new VolumePolicy(1, 1, new VolumeLimits(500, 0, Duration.ZERO));
+    private List<AppliedSchedule> schedules = List.of(SNAPSHOTS, BACKUPS);
+    private RestoreOptions options = RestoreOptions.of(Caller.OPERATOR, saved -> saved);
+    private Predicate<Command> lost = _ -> false;
+
+    @Override
+    public <R> R withClient(Function<MetadataClient, R> work) {
+        return work.apply(catalog);
+    }
+
+    @Override
+    public <A extends Answer> A submit(Command command, Class<A> expected) {
+        if (lost.test(command)) {
+            throw new StorageException(ErrorCode.UNAVAILABLE, "no answer");
+        }
+        return ClusterAccess.super.submit(command, expected);
+    }
+
+    @Override
+    public Optional<TlsFiles> tls() {
+        return Optional.empty();
+    }
+
+    private static ScheduleSettings backupsTo(String store) {
+        return ScheduleSettings.ofBackups(
+                DAILY,
+                new BackupTask(store, "", new BackupTask.Keep(3, 0, 7, 0, 0)),
+                Optional.of(Period.parse("1w")));
+    }
+
+    private Backup backupOfDeleted(String name) {
+        VolumeId id =
+                new VolumeCreation(MetadataRequests.over(catalog))
+                        .create(name, 1 << 20, 0, new VolumePolicy(1, 1))
+                        .volume()
+                        .id();
+        catalog.submit(new Command.DeleteVolume(name, true));
+        return backupOf(name, id.value());
+    }
+
+    private Backup backupOf(String volume, long id) {
+        return SampleBackups.describe(clusterId().toString(), volume, id, "monday", 0);
+    }
+
+    private Backups.VolumeSettings saved() {
+        Map<String, String> labels = new HashMap<>(new ClaimName("shop", "db").labels("fast"));
+        labels.putAll(GOLD);
+        labels.put(RepeatableRestore.RESTORED_BY, "1");
+        return new Backups.VolumeSettings(
+                512,
+                labels,
+                Optional.of(policy),
+                2 << 20,
+                schedules,
+                Optional.of(identity()),
+                true,
+                true);
+    }
+
+    private DiskIdentity identity() {
+        return new DiskIdentity(clusterId(), new VolumeId(backup.volumeId()));
+    }
+
+    private VolumeRow restore(String name) {
+        VolumeRow empty =
+                new RestoredVolumeCreation(this, backup, saved(), options, warnings::add)
+                        .run(name, backup.size());
+        assertEquals(options.labels(), empty.labels(), "no selector may match the empty volume");
+        assertEquals(VolumeLimits.NONE, empty.policy().limits());
+        inheritance().complete(empty);
+        return volume(name).volume();
+    }
+
+    private Inheritance inheritance() {
+        return new Inheritance(
+                this,
+                new BackupStoreAccess("/store/", Optional.empty()),
+                backup,
+                saved(),
+                options,
+                warnings::add);
+    }
+
+    private void assertWarnings(String... parts) {
+        assertEquals(parts.length, warnings.size(), warnings::toString);
+        for (int i = 0; i < parts.length; i++) {
+            assertTrue(warnings.get(i).contains(parts[i]), warnings.get(i));
+        }
+        warnings.clear();
+    }
+
+    @Test
+    void aReplacementGetsEverythingButAshlarsOwnLabels() {
+        assertEquals(GOLD, restore("renamed").labels());
+        assertWarnings("NVMe UUID");
+
+        VolumeRow restored = restore("db");
+
+        assertEquals(GOLD, restored.labels());
+        assertEquals(policy, restored.policy());
+        assertEquals(Optional.of(identity()), new DiskIdentities(this).adopted(restored.id()));
+        assertTrue(VolumeDeletion.isProtected(this, restored.id()));
+        assertEquals(2 << 20, restored.extentBytes());
+        assertEquals(schedules, schedulesOf(restored.id()));
+        assertWarnings();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"data", "its-former-name"})
+    void aCopyNextToItsOriginalGetsOnlyTheSettings(String savedAs) {
+        backup = backupOf(savedAs, volume("data").volume().id().value());
+
+        VolumeRow copy = restore("copy");
+
+        assertEquals(policy, copy.policy());
+        assertEquals(Map.of(), copy.labels());
+        assertEquals(List.of(), schedulesOf(copy.id()));
+        assertWarnings(
+                "ashlar volume label copy tier=gold",
+                "ashlar snapshot schedule copy --every 1d --at 02:00 --keep 5",
+                "ashlar backup schedule copy --every 1d --at 02:00 --store /store --keep 3 --keep-daily 7 --drill-every 1w",
+                "NVMe UUID");
+    }
+
+    @Test
+    void aTenantDoesNotSetAnAdministratorsSchedule() {
+        options = RestoreOptions.of(Caller.TENANT, saved -> saved);
+
+        assertEquals(List.of(SNAPSHOTS), schedulesOf(restore("db").id()));
+        assertWarnings("only an administrator");
+    }
+
+    @Test
+    void onlyTheSameClaimGetsTheLabelsAndNoneTheSchedules() {
+        for (String claim : List.of("db", "test")) {
+            options =
+                    RestoreOptions.of(Caller.CSI, _ -> new VolumePolicy(1, 1))
+                            .withLabel(ClaimName.RESTORING_LABEL, "shop/" + claim);
+
+            VolumeRow restored = restore("pvc-" + claim);
+
+            assertEquals(claim.equals("db"), restored.labels().containsKey("tier"));
+            assertEquals(new VolumePolicy(1, 1), restored.policy());
+            assertEquals(List.of(), schedulesOf(restored.id()));
+        }
+    }
+
+    @Test
+    void eachScheduleThatDoesNotReturnIsNamed() {
+        backup = SampleBackups.describe("db", backup.volumeId(), "monday", 0);
+        catalog.submit(new Command.SetSelector(GOLD, backupsTo("/selected")));
+        schedules =
+                List.of(
+                        BACKUPS,
+                        new AppliedSchedule(backupsTo("/other"), false, false, true),
+                        new AppliedSchedule(SNAPSHOTS.settings(), false, true, false),
+                        new AppliedSchedule(backupsTo("/selected"), true, false, false),
+                        new AppliedSchedule(backupsTo("/gone"), true, false, false));
+
+        assertTrue(schedulesOf(restore("db").id()).stream().allMatch(AppliedSchedule::derived));
+        assertWarnings("another cluster's", "another store", "other volumes", "no such selector");
+    }
+
+    @Test
+    void aFailedStepIsNamedAndARepetitionCompletesIt() {
+        lost = command -> !(command instanceof Command.CreateVolume);
+        VolumeRow restored = restore("db");
+        assertWarnings(
+                "the labels",
+                "a snapshot schedule",
+                "NVMe UUID",
+                "volume protect db",
+                "--iops 500");
+
+        lost = _ -> false;
+        inheritance().complete(restored);
+
+        assertWarnings();
+        assertEquals(GOLD, volume("db").volume().labels());
+        assertEquals(Set.copyOf(schedules), Set.copyOf(schedulesOf(restored.id())));
+    }
+
+    @Test
+    void aMissingDeviceClassIsDroppedUnlessTheCallerAsksForIt() {
+        Optional<DeviceClass> tape = DeviceClass.parseRequirement("tape");
+        policy = policy.withDeviceClass(tape).withStrictZones(true);
+        assertEquals(policy.withDeviceClass(Optional.empty()), restore("db").policy());
+        assertWarnings("--device-class tape");
+
+        options = RestoreOptions.of(Caller.OPERATOR, saved -> saved.withDeviceClass(tape));
+        assertEquals(
+                ErrorCode.UNPLACEABLE,
+                assertThrows(StorageException.class, () -> restore("other")).code());
+    }
+
+    @Test
+    void anotherVolumeThatIsOverwrittenKeepsItsOwn() {
+        inheritance().compare(volume("data").volume());
+
+        assertEquals(Map.of(), volume("data").volume().labels());
+        assertWarnings("the labels", "a snapshot schedule", "a backup schedule");
+    }
+
+    @Test
+    void aCloneNamesWhatItsParentHas() {
+        assertEquals(List.of(), CopyWarnings.ofClone(this, volume("data").volume(), "clone"));
+
+        warnings.addAll(CopyWarnings.ofClone(this, restore("db"), "clone"));
+
+        assertWarnings("label clone tier=gold", "snapshot schedule clone", "backup schedule clone");
+    }
+
+    @Test
+    void aVolumeThatLosesItsPlacementGetsTheDefaultNumberOfMirrors() {
+        catalog.addServer(2);
+        catalog.addServer(3);
+        policy = new VolumePolicy(2, 1).withStrictZones(true);
+
+        assertEquals(PolicyChange.DEFAULT, restore("db").policy());
+        assertWarnings("--mirrors 2");
+    }
+}

@@ -1,0 +1,110 @@
+package io.ashlar.ops.action.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.Catalog;
+import io.ashlar.metadata.model.DeviceClass;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.VolumePolicy;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+class FreeCapacityTest {
+
+    private static final long GIB = 1L << 30;
+
+    private final Catalog catalog = new Catalog(new ClusterId(new UUID(1, 2)));
+    private int servers;
+
+    private void server(String zone, long gib) {
+        int n = ++servers;
+        catalog.submit(
+                new Command.RegisterServer(
+                        new ServerId("s" + n),
+                        new UUID(3, n),
+                        1,
+                        zone,
+                        new HostPort("host-" + n, 7000),
+                        new HostPort("host-" + n, 8000),
+                        List.of(
+                                new Command.OfferedDevice(
+                                        new DeviceId(new UUID(4, n)), "/disk", gib * GIB))));
+    }
+
+    private static Command create(String name, long size, int mirrors) {
+        return new Command.CreateVolume(
+                new UUID(5, name.hashCode()), name, size, 0, new VolumePolicy(mirrors, 1));
+    }
+
+    private FreeCapacity free(VolumePolicy policy) {
+        return FreeCapacity.of((Answer.Servers) catalog.ask(new Query.ListServers(true)), policy);
+    }
+
+    @Test
+    void eachMirrorNeedsItsOwnServerOrZone() {
+        server("a", 100);
+        server("a", 10);
+        server("b", 4);
+        assertEquals(114 * GIB, free(new VolumePolicy(1, 1)).availableBytes());
+        assertEquals(14 * GIB, free(new VolumePolicy(2, 1)).availableBytes());
+        assertEquals(4 * GIB, free(new VolumePolicy(3, 1)).availableBytes());
+        assertEquals(4 * GIB, free(new VolumePolicy(2, 1).withStrictZones(true)).availableBytes());
+        assertEquals(FreeCapacity.NONE, free(new VolumePolicy(4, 1)));
+        assertEquals(FreeCapacity.NONE, free(new VolumePolicy(3, 1).withStrictZones(true)));
+        assertEquals(
+                FreeCapacity.NONE,
+                free(new VolumePolicy(1, 1).withDeviceClass(Optional.of(new DeviceClass("nvme")))));
+    }
+
+    @Test
+    void onlyTheUsableSpaceOfADeviceCounts() {
+        server("a", 100);
+        var space = new ServerReport.DeviceSpace(new DeviceId(new UUID(4, 1)), GIB, 74 * GIB);
+        catalog.ask(
+                new Query.Heartbeat(
+                        new ServerId("s1"), 1, new ServerReport("1", List.of(), List.of(space))));
+        catalog.submit(create("thin", 50 * GIB, 1));
+        assertEquals(25 * GIB, free(new VolumePolicy(1, 1)).availableBytes());
+        assertEquals(
+                Optional.of(74 * GIB),
+                FreeCapacity.writableBytes(
+                        (Answer.Servers) catalog.ask(new Query.ListServers(true)),
+                        new VolumePolicy(1, 1)));
+    }
+
+    @Test
+    void aServerThatIsDownOrDrainingAddsNothing() {
+        server("a", 1);
+        server("b", 2);
+        server("c", 4);
+        catalog.submit(new Command.ExpireServer(new ServerId("s2"), 1));
+        catalog.submit(new Command.DrainServer(new ServerId("s3"), true));
+        assertEquals(new FreeCapacity(GIB, 10 * GIB), free(new VolumePolicy(1, 1)));
+    }
+
+    @Test
+    void theMetadataGroupAcceptsTheLargestSizeAndNotAnExtentMore() {
+        server("a", 8);
+        server("b", 8);
+        server("c", 5);
+        long largest = free(new VolumePolicy(3, 1)).largestBytes();
+        assertEquals(48 * GIB, largest);
+        assertInstanceOf(
+                Answer.Rejected.class,
+                catalog.submit(create("more", largest + VolumePolicy.DEFAULT_EXTENT, 3)));
+        assertInstanceOf(Answer.Volume.class, catalog.submit(create("all", largest, 3)));
+        assertEquals(new FreeCapacity(0, 2 * GIB), free(new VolumePolicy(3, 1)));
+        assertInstanceOf(Answer.Rejected.class, catalog.submit(create("more", 2 * GIB + 512, 3)));
+        assertInstanceOf(Answer.Volume.class, catalog.submit(create("remainder", 2 * GIB, 3)));
+    }
+}

@@ -1,0 +1,169 @@
+package io.ashlar.ops.action.volume;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Command.DeleteVolume;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.RewriteProgress;
+import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.RewriteSource;
+import io.ashlar.ops.action.rewrite.RestoreHolds;
+import io.ashlar.ops.backup.Backups;
+import io.ashlar.ops.backup.HangingFile;
+import io.ashlar.ops.backup.SampleBackups;
+import io.ashlar.ops.cli.InProcessCommand;
+import io.ashlar.ops.cluster.MetadataRequests;
+import io.ashlar.ops.console.MemoryCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the deletion of a volume whose last client has just detached. */
+class VolumeDeletionTest {
+
+    private static final Answer IN_USE = new Answer.Rejected(ErrorCode.IN_USE, "by server-1");
+
+    private static final UUID ID = new UUID(7, 7);
+
+    private final Group group = new Group();
+    private int pauses;
+
+    /** A fake metadata group in which the lease ends after {@code rejections} requests. */
+    private static final class Group implements MetadataClient {
+        Answer first = IN_USE;
+        int rejections;
+        int requests;
+
+        @Override
+        public Answer submit(Command command) {
+            return requests++ < rejections ? first : new Answer.Done();
+        }
+
+        @Override
+        public Answer ask(Query query) {
+            throw new IllegalStateException("nothing is asked");
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    private Answer delete() {
+        return new VolumeDeletion(group, () -> pauses++).submit(new DeleteVolume("v", false));
+    }
+
+    @Test
+    void waitsForAnIdleLeaseToEnd() {
+        group.rejections = 12;
+        assertEquals(new Answer.Done(), delete());
+        assertEquals(12, pauses);
+    }
+
+    @Test
+    void givesUpOnAVolumeThatIsInUse() {
+        group.rejections = Integer.MAX_VALUE;
+        assertEquals(IN_USE, delete());
+        assertEquals(30, group.requests);
+    }
+
+    @Test
+    void doesNotRetryOtherErrors() {
+        group.first = new Answer.Rejected(ErrorCode.NOT_FOUND, "no volume 'v'");
+        group.rejections = 1;
+        assertEquals(group.first, delete());
+        assertEquals(0, pauses);
+    }
+
+    private static RewriteSource restoreFrom(Path store, String keyFile) {
+        return new RewriteSource(
+                RewriteSource.Kind.RESTORE, "db@monday", "1", 0, store.toString(), keyFile, false);
+    }
+
+    /** Returns a cluster whose volume "v" has a restore that holds a backup in the store. */
+    private static MemoryCluster restoring(Path store) {
+        MemoryCluster cluster = new MemoryCluster();
+        cluster.create("v", 1);
+        VolumeId volume = MetadataRequests.over(cluster).volume("v").volume().id();
+        RewriteRow row =
+                RewriteRow.of(
+                        volume,
+                        ID,
+                        restoreFrom(store, ""),
+                        "until",
+                        RewriteProgress.Undo.SNAPSHOT,
+                        ID,
+                        "a test");
+        cluster.submit(new Command.StartRewrite(row, 0, false));
+        try (Backups backups = SampleBackups.create(store, "monday")) {
+            backups.hold(backups.find("db", Optional.of("monday")), ID, "a test").close();
+        }
+        return cluster;
+    }
+
+    private static int holds(Path store) {
+        try (Backups backups = Backups.open(store.toString(), Optional.empty())) {
+            return backups.holds(Optional.empty()).size();
+        }
+    }
+
+    @Test
+    void releasesTheBackupOfAnInterruptedRestore(@TempDir Path store) {
+        MemoryCluster cluster = restoring(store);
+        cluster.create("other", 1);
+
+        new VolumeDeletion(cluster).run(new DeleteVolume("other", true), Assertions::fail);
+        assertEquals(1, holds(store));
+        new VolumeDeletion(cluster).run(new DeleteVolume("v", true), Assertions::fail);
+        assertEquals(0, holds(store));
+    }
+
+    @Test
+    void deletesTheVolumeIfTheStoreFailsAndTheAdviceReleasesTheHold(@TempDir Path directory)
+            throws IOException {
+        Path store = Files.createDirectory(directory.resolve("store"));
+        MemoryCluster cluster = restoring(store);
+        Path unmounted = Files.move(store, directory.resolve("unmounted"));
+        List<String> warnings = new ArrayList<>();
+
+        new VolumeDeletion(cluster).run(new DeleteVolume("v", true), warnings::add);
+
+        assertEquals(Optional.empty(), MetadataRequests.over(cluster).findVolume("v"));
+        Files.move(unmounted, store);
+        assertEquals(1, holds(store));
+        String advice = warnings.getFirst().replaceAll(".*run 'ashlar (.*)'", "$1");
+        InProcessCommand.run(cluster, List.of(advice.split(" ", -1)));
+        assertEquals(0, holds(store));
+    }
+
+    @Test
+    @Timeout(30)
+    void doesNotWaitForAStoreThatHangs(@TempDir Path store) throws Exception {
+        Path key = store.resolve("key");
+        List<String> warnings = new ArrayList<>();
+
+        try (HangingFile _ = new HangingFile(key)) {
+            RestoreHolds.release(
+                    ID, restoreFrom(store, key.toString()), Duration.ofMillis(200), warnings::add);
+        }
+
+        assertEquals(
+                List.of(
+                        "backup 'db@monday' may still be held (the store has not answered within 0 s): run 'ashlar backup release %s --store %s --key %s'"
+                                .formatted(ID, store, key)),
+                warnings);
+    }
+}

@@ -1,0 +1,103 @@
+package io.ashlar.ops.csi.claim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.rpc.CallFailure;
+import io.ashlar.metadata.model.DeviceClass;
+import io.ashlar.metadata.model.VolumeCompression;
+import io.ashlar.metadata.model.VolumeLimits;
+import io.ashlar.metadata.model.VolumePolicy;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class StorageClassTest {
+
+    private static VolumePolicy policy(Map<String, String> parameters) {
+        return StorageClass.policy(parameters, Map.of());
+    }
+
+    @Test
+    void withoutParametersAVolumeHasNoRules() {
+        assertEquals(new VolumePolicy(3, 1), policy(Map.of()));
+    }
+
+    @Test
+    void parametersSetTheRulesForMirrors() {
+        assertEquals(
+                new VolumePolicy(3, 1)
+                        .withDeviceClass(Optional.of(new DeviceClass("nvme")))
+                        .withStrictZones(true)
+                        .withMinCopies(2),
+                policy(Map.of("deviceClass", "NVMe", "strictZones", "true", "minCopies", "2")));
+    }
+
+    @Test
+    void invalidRulesAreRefused() {
+        Map.of("deviceClass", "a b", "strictZones", "yes", "minCopies", "4")
+                .forEach((name, value) ->
+                        assertThrows(CallFailure.class, () -> policy(Map.of(name, value))));
+    }
+
+    @Test
+    void anAttributesClassTakesPrecedence() {
+        assertEquals(
+                new VolumePolicy(2, 2),
+                StorageClass.policy(
+                        Map.of("mirrors", "1", "minInSync", "2"), Map.of("mirrors", "2")));
+    }
+
+    @Test
+    void aModificationChangesOnlyWhatItNames() {
+        Duration burst = Duration.ofSeconds(5);
+        VolumePolicy before =
+                new VolumePolicy(3, 2, new VolumeLimits(100, 8 << 20, burst))
+                        .withStrictZones(true)
+                        .withMinCopies(2);
+        assertEquals(
+                new VolumePolicy(3, 2, new VolumeLimits(0, 8 << 20, burst))
+                        .withStrictZones(true)
+                        .withMinCopies(2),
+                StorageClass.modified(before, Map.of("iops", "0")));
+        // One mirror would need a lower minimum of copies, which the class does not ask for.
+        Map.of(
+                        "mirrors",
+                        "1",
+                        "encrypted",
+                        "true",
+                        "iops",
+                        "many",
+                        "bandwidth",
+                        "fast",
+                        "size",
+                        "1")
+                .forEach((name, value) ->
+                        assertTrue(
+                                String.valueOf(
+                                                assertThrows(
+                                                                CallFailure.class,
+                                                                () ->
+                                                                        StorageClass.modified(
+                                                                                before,
+                                                                                Map.of(
+                                                                                        name,
+                                                                                        value)))
+                                                        .getMessage())
+                                        .contains(name),
+                                name));
+    }
+
+    @Test
+    void compressionIsALabelAndExcludesEncryption() {
+        assertEquals(
+                Map.of(VolumeCompression.LABEL, "zstd"),
+                StorageClass.labels(Map.of("compression", "off"), Map.of("compression", "ZSTD")));
+        assertThrows(CallFailure.class, () -> policy(Map.of("compression", "lz4")));
+        assertThrows(
+                CallFailure.class,
+                () -> policy(Map.of("compression", "zstd", "encrypted", "true")));
+    }
+}

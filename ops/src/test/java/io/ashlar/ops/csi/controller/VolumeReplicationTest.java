@@ -1,0 +1,140 @@
+package io.ashlar.ops.csi.controller;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.rpc.CallFailure;
+import io.ashlar.common.rpc.Status;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.replication.GroupRole;
+import io.ashlar.ops.cluster.MetadataRequests;
+import io.ashlar.ops.csi.CsiCluster;
+import io.ashlar.ops.csi.message.Messages;
+import io.ashlar.ops.csi.message.ReplicationCalls.Change;
+import io.ashlar.ops.csi.message.ReplicationCalls.Info;
+import io.ashlar.ops.csi.message.ReplicationCalls.InfoRequest;
+import io.ashlar.ops.csi.message.ReplicationCalls.Resynced;
+import io.ashlar.ops.csi.message.ReplicationCalls.Source;
+import io.ashlar.ops.csi.message.ReplicationCalls.Switch;
+import io.ashlar.ops.csi.message.Volume;
+import io.ashlar.ops.csi.service.Methods;
+import io.ashlar.ops.csi.service.OperationLocks;
+import io.ashlar.ops.replication.ModelPair;
+import io.ashlar.ops.replication.ReplicationGroups;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** Makes the calls of csi-addons' controller on two simulated clusters. */
+class VolumeReplicationTest {
+    private static final Map<String, String> MAY_FORCE = Map.of("allowForcedPromotion", "true");
+    private static final Optional<Source> DATA =
+            Optional.of(new Source(Optional.of(new Volume.OfVolume("data"))));
+
+    private final ModelPair pair = new ModelPair();
+
+    private byte[] call(int site, String method, Record request) {
+        Methods methods = new Methods();
+        new VolumeReplication(
+                        new CsiCluster(pair.client(site), Optional::empty), new OperationLocks())
+                .addTo(methods);
+        return methods.call("replication.Controller/" + method, Messages.encode(request));
+    }
+
+    private static Change change(boolean force, Map<String, String> parameters) {
+        return new Change("", force, parameters, DATA);
+    }
+
+    private Status refusal(boolean force, Map<String, String> parameters) {
+        return assertThrows(
+                        CallFailure.class,
+                        () -> call(1, "PromoteVolume", change(force, parameters)))
+                .status();
+    }
+
+    private boolean isReady(boolean force) {
+        return Messages.decode(Resynced.class, call(0, "ResyncVolume", change(force, Map.of())))
+                .ready();
+    }
+
+    private int health() {
+        return Messages.decode(
+                        Info.class, call(0, "GetVolumeReplicationInfo", new InfoRequest("", DATA)))
+                .status();
+    }
+
+    @Test
+    void aRelocationWaitsForTheFinalPointAndCanBeRepeated() {
+        assertEquals(Status.NOT_FOUND, assertThrows(CallFailure.class, this::health).status());
+        pair.run(1);
+        assertEquals(1, health());
+        call(0, "DemoteVolume", change(false, Map.of()));
+        assertFalse(isReady(true));
+        pair.run(1);
+        assertTrue(isReady(false));
+        pair.setLinked(false);
+        pair.pass(Duration.ofMinutes(2));
+        assertEquals(Status.UNAVAILABLE, refusal(true, MAY_FORCE));
+        pair.setLinked(true);
+        for (int i = 0; i < 2; i++) {
+            call(1, "EnableVolumeReplication", new Switch("", Map.of(), DATA));
+            call(1, "PromoteVolume", change(false, Map.of()));
+            call(0, "DemoteVolume", change(false, Map.of()));
+            call(0, "DisableVolumeReplication", new Switch("", Map.of(), DATA));
+        }
+        assertEquals(
+                List.of(GroupRole.REPLICA, GroupRole.PRIMARY), List.of(pair.role(0), pair.role(1)));
+    }
+
+    @Test
+    void forceNeedsAnUnreachableRemoteAndTheConsentOfTheClass() {
+        pair.run(1);
+        pair.setLinked(false);
+        assertEquals(Status.UNAVAILABLE, refusal(true, MAY_FORCE));
+        pair.pass(Duration.ofMinutes(2));
+        for (boolean force : List.of(false, true)) {
+            pair.setLinked(true);
+            assertEquals(Status.UNAVAILABLE, refusal(force, MAY_FORCE));
+            pair.setLinked(false);
+            assertEquals(Status.UNAVAILABLE, refusal(force, Map.of()));
+        }
+        assertEquals(Status.FAILED_PRECONDITION, refusal(false, MAY_FORCE));
+        call(1, "PromoteVolume", change(true, MAY_FORCE));
+
+        pair.setLinked(true);
+        pair.run(1);
+        assertEquals(3, health());
+        call(0, "DemoteVolume", change(false, Map.of()));
+        assertFalse(isReady(false));
+        assertEquals(GroupRole.DEMOTED, pair.role(0));
+        assertFalse(isReady(true));
+        assertFalse(isReady(true));
+        pair.run(0);
+        assertTrue(isReady(false));
+    }
+
+    @Test
+    void aVolumeGetsItsOwnGroupUntilReplicationIsDisabled() {
+        pair.client(0)
+                .submit(
+                        new Command.CreateVolume(
+                                new UUID(7, 1), "pvc", 4096, 0, new VolumePolicy(1, 1)));
+        ReplicationGroups groups = new ReplicationGroups(MetadataRequests.over(pair.client(0)));
+        Switch request =
+                new Switch(
+                        "pvc",
+                        Map.of("remote", "other", "schedulingInterval", "1m"),
+                        Optional.empty());
+        call(0, "EnableVolumeReplication", request);
+        call(0, "EnableVolumeReplication", request);
+        assertEquals(60, groups.get("pvc").row().settings().every().seconds());
+        call(0, "DisableVolumeReplication", request);
+        assertEquals(Optional.empty(), groups.find("pvc"));
+    }
+}

@@ -1,0 +1,220 @@
+package io.ashlar.ops.csi.controller;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.crypt.MasterKeys;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.SnapshotName;
+import io.ashlar.common.rpc.CallFailure;
+import io.ashlar.common.rpc.Status;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.ExtentCut;
+import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.cluster.Answers;
+import io.ashlar.ops.csi.Cluster;
+import io.ashlar.ops.csi.claim.Claims;
+import io.ashlar.ops.csi.claim.Restores;
+import io.ashlar.ops.csi.message.AccessMode;
+import io.ashlar.ops.csi.message.Capability;
+import io.ashlar.ops.csi.message.ControllerCalls.CreateVolume;
+import io.ashlar.ops.csi.message.ControllerCalls.Expand;
+import io.ashlar.ops.csi.message.ControllerCalls.Expanded;
+import io.ashlar.ops.csi.message.Messages;
+import io.ashlar.ops.csi.message.Volume;
+import io.ashlar.ops.csi.service.Methods;
+import io.ashlar.ops.csi.service.NamedSnapshot;
+import io.ashlar.ops.csi.service.OperationLocks;
+import io.ashlar.ops.csi.service.Zones;
+import io.ashlar.ops.runner.TestCatalog;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Creates and grows volumes, with an in-memory metadata group. */
+class VolumesTest {
+
+    /** The empty string stands for no source. */
+    private static final List<String> SOURCES =
+            List.of("", "data", "log", "data@monday", "data@tuesday", "log@monday");
+
+    private static final Capability BLOCK =
+            new Capability(
+                    Optional.of(new Capability.Block()),
+                    Optional.empty(),
+                    Optional.of(new Capability.Access(AccessMode.SINGLE_NODE_WRITER)));
+
+    private final FakeCluster cluster = new FakeCluster();
+    private final Methods methods = new Methods();
+
+    VolumesTest() {
+        Restores restores =
+                new Restores(cluster, () -> Volumes.newKey(() -> MasterKeys.NONE), Duration.ZERO);
+        Claims claims = new Claims(cluster, Optional.empty(), Optional.empty(), Set.of(), restores);
+        new Volumes(
+                        cluster,
+                        new Zones(cluster, false),
+                        () -> MasterKeys.NONE,
+                        new OperationLocks(),
+                        claims)
+                .addTo(methods);
+        SOURCES.stream().flatMap(id -> SnapshotName.of(id).stream()).forEach(cluster::take);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRepeatedCreationSucceedsOnlyWithTheSameSource(boolean labelsAreSupported) {
+        cluster.labelsAreSupported = labelsAreSupported;
+        for (String source : SOURCES) {
+            String name = "claim-" + SOURCES.indexOf(source);
+            create(name, source);
+            assertAcceptsOnly(name, source);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"data", "data@monday"})
+    void aFlattenedCloneKeepsItsSource(String source) {
+        create("claim", source);
+        VolumeRow clone = cluster.lease("claim");
+        cluster.submit(
+                new Command.OriginCopied(clone.id(), clone.lease().epoch()), Answer.Done.class);
+        assertEquals(Optional.empty(), cluster.row("claim").origin());
+
+        assertAcceptsOnly("claim", source);
+    }
+
+    @Test
+    void aRawBlockVolumeIsAlsoExpandedOnItsNode() {
+        Expand request =
+                new Expand("data", Optional.of(new Volume.Range(2L << 30, 0)), Optional.of(BLOCK));
+        byte[] response =
+                methods.call("csi.v1.Controller/ControllerExpandVolume", Messages.encode(request));
+        assertEquals(new Expanded(2L << 30, true), Messages.decode(Expanded.class, response));
+    }
+
+    @Test
+    void aNodeWithDotsHasTheZoneOfTheServerWithHyphens() {
+        Zones zones = new Zones(cluster, true);
+        Map.of("server-1", "zone", "server.1", "zone", "server.2", "none")
+                .forEach((node, zone) ->
+                        assertEquals(
+                                Map.of("topology.csi.ashlar.io/zone", zone),
+                                zones.ofNode(node, Optional.empty()).orElseThrow().segments()));
+    }
+
+    private void assertAcceptsOnly(String name, String source) {
+        for (String other : SOURCES) {
+            if (!other.equals(source)) {
+                CallFailure refusal = assertThrows(CallFailure.class, () -> create(name, other));
+                String message = String.valueOf(refusal.getMessage());
+                assertEquals(Status.ALREADY_EXISTS, refusal.status(), message);
+                assertTrue(
+                        message.endsWith(source.isEmpty() ? "no content source" : source + "'"),
+                        message);
+            }
+        }
+        create(name, source);
+    }
+
+    private void create(String name, String id) {
+        Volume.Source source =
+                id.contains("@")
+                        ? new Volume.Source(
+                                Optional.of(new Volume.OfSnapshot(id)), Optional.empty())
+                        : new Volume.Source(Optional.empty(), Optional.of(new Volume.OfVolume(id)));
+        methods.call(
+                "csi.v1.Controller/CreateVolume",
+                Messages.encode(
+                        new CreateVolume(
+                                name,
+                                Optional.of(new Volume.Range(1 << 30, 0)),
+                                List.of(BLOCK),
+                                Map.of("mirrors", "1"),
+                                id.isEmpty() ? Optional.empty() : Optional.of(source),
+                                Optional.empty(),
+                                Map.of())));
+    }
+
+    /** Plays the coordinators of a {@link TestCatalog}. */
+    private static final class FakeCluster implements Cluster {
+
+        private final TestCatalog catalog = new TestCatalog();
+        private boolean labelsAreSupported = true;
+
+        VolumeRow row(String volume) {
+            return this.volume(volume).volume();
+        }
+
+        VolumeRow lease(String volume) {
+            if (row(volume).lease().holder().isEmpty()) {
+                Holder holder = new Holder(new ServerId("server-1"), 7);
+                submit(new Command.AcquireLease(row(volume).id(), holder, false), Answer.class);
+            }
+            return row(volume);
+        }
+
+        @Override
+        public <A extends Answer> A ask(Query query, Class<A> expected) {
+            return Answers.expect(catalog.ask(query), expected);
+        }
+
+        @Override
+        public <A extends Answer> A submit(Command command, Class<A> expected) {
+            if (!labelsAreSupported
+                    && command instanceof Command.CloneSnapshot clone
+                    && !clone.labels().isEmpty()) {
+                throw new StorageException(ErrorCode.WRONG_VERSION, "a peer is older");
+            }
+            return Answers.expect(catalog.submit(command), expected);
+        }
+
+        @Override
+        public void take(SnapshotName name) {
+            VolumeRow volume = lease(name.volume());
+            long epoch = volume.lease().epoch();
+            List<Command.WantedSnapshot> wanted =
+                    List.of(new Command.WantedSnapshot(name.volume(), name.snapshot()));
+            submit(new Command.PlanSnapshots(UUID.randomUUID(), wanted, 1, false), Answer.class);
+            SnapshotRow planned = NamedSnapshot.find(this, name).orElseThrow().row();
+            List<ExtentCut> points =
+                    volume.extents().stream().map(id -> new ExtentCut(id, epoch, 1)).toList();
+            submit(
+                    new Command.SnapshotTaken(volume.id(), planned.id(), epoch, points),
+                    Answer.Done.class);
+        }
+
+        @Override
+        public void grow(String volume, long bytes) {}
+
+        @Override
+        public void delete(String volume) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void awaitServed(String volume, String export) {}
+
+        @Override
+        public void awaitHeard(String volume) {}
+
+        @Override
+        public List<HostPort> servers(String volume) {
+            return List.of();
+        }
+    }
+}
