@@ -252,6 +252,9 @@ class PagesTest {
                 }
             }
         }
+        for (Path program : files(ROOT.resolve("ops/testing"), "main.py")) {
+            known.append(Files.readString(program));
+        }
         eachLineOfCode((page, line) -> {
             if (line.startsWith("--") || line.startsWith("ops/")) {
                 for (String option : groups(OPTION, line)) {
