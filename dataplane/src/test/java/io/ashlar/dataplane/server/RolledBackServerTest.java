@@ -55,6 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class RolledBackServerTest {
     private static final String VOLUME = "v";
+    private static final String REGISTRATION_TIMEOUT = "ashlar.timeout.registration";
 
     @TempDir Path directory;
     private TestCluster cluster;
@@ -66,6 +67,7 @@ final class RolledBackServerTest {
 
     @AfterEach
     void stop() {
+        System.clearProperty(REGISTRATION_TIMEOUT);
         cluster.close();
     }
 
@@ -152,6 +154,7 @@ final class RolledBackServerTest {
         Path clone = directory.resolve("clone");
         copy(cluster.home("server-1"), clone);
         ServerRow before = view().servers().get(new ServerId("server-1"));
+        System.setProperty(REGISTRATION_TIMEOUT, "4s");
 
         StorageException refused =
                 assertThrows(StorageException.class, () -> cluster.startCopy("server-1", clone));

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.common.time.Timeouts;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
@@ -27,7 +28,8 @@ import java.util.function.DoubleSupplier;
  */
 public final class JobScheduler {
     /** A runner's session ends after this long without a heartbeat. */
-    public static final Duration SESSION = Duration.ofSeconds(15);
+    public static final Duration SESSION =
+            Timeouts.configured("runner-session", Duration.ofSeconds(15));
 
     /** A runner gets no job if its last heartbeat is older than this. */
     private static final long RESPONSIVE_NANOS = Duration.ofSeconds(5).toNanos();

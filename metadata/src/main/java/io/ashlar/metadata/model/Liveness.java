@@ -1,6 +1,7 @@
 package io.ashlar.metadata.model;
 
 import io.ashlar.common.api.Internal;
+import io.ashlar.common.time.Timeouts;
 import java.time.Duration;
 
 /** The heartbeats by which the owner of a rewrite or a hold shows that it still runs. */
@@ -14,7 +15,7 @@ public final class Liveness {
      * After this time without a heartbeat, the owner counts as gone. No data is deleted because of
      * that alone.
      */
-    public static final Duration TIMEOUT = Duration.ofSeconds(10);
+    public static final Duration TIMEOUT = Timeouts.configured("liveness", Duration.ofSeconds(10));
 
     private Liveness() {}
 

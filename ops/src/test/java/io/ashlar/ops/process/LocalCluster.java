@@ -74,8 +74,9 @@ final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Starts a cluster in an empty directory, with options for {@code local-cluster}. By default it
-     * has three servers, and one metadata peer in the short form or three in the full form.
+     * Starts a cluster in an empty directory, with options for {@code local-cluster} and {@code -D}
+     * options for the daemons. By default it has three servers, and one metadata peer in the short
+     * form or three in the full form.
      */
     static LocalCluster start(String name, String... options) {
         return start(OPS, name, Stream.concat(Stream.of(DEFAULT_PEERS), Stream.of(options)));
@@ -90,18 +91,22 @@ final class LocalCluster implements AutoCloseable {
         Path directory = Path.of("target", "clusters", name).toAbsolutePath();
         deleteAll(directory);
         // If an option is given twice, the last value applies.
-        Stream<String> words =
-                Stream.concat(Stream.of("start", "--device-bytes=" + DEVICE_BYTES), options);
-        controlWith(ops, directory, words.toArray(String[]::new));
+        List<String> words = new ArrayList<>(List.of("start", "--device-bytes=" + DEVICE_BYTES));
+        List<String> properties = new ArrayList<>();
+        options.forEach(option -> (option.startsWith("-D") ? properties : words).add(option));
+        runWith(
+                String.join(" ", properties),
+                command(ops, directory, words.toArray(String[]::new)));
         return new LocalCluster(directory, ops);
     }
 
     private static String control(Path directory, String... words) {
-        return controlWith(OPS, directory, words);
+        return Program.run(COMMAND_LIMIT, command(OPS, directory, words).toArray(String[]::new));
     }
 
-    private static String controlWith(String ops, Path directory, String... words) {
-        return Program.run(COMMAND_LIMIT, command(ops, directory, words).toArray(String[]::new));
+    private static void runWith(String daemonJavaOptions, List<String> command) {
+        Stream<String> env = Stream.of("env", "ASHLAR_DAEMON_JAVA_OPTS=" + daemonJavaOptions);
+        Program.run(COMMAND_LIMIT, Stream.concat(env, command.stream()).toArray(String[]::new));
     }
 
     private static List<String> command(String ops, Path directory, String... words) {
@@ -178,10 +183,7 @@ final class LocalCluster implements AutoCloseable {
 
     /** Restarts a process with additional JVM options. */
     void restartWith(String process, String javaOptions) {
-        List<String> command =
-                new ArrayList<>(List.of("env", "ASHLAR_DAEMON_JAVA_OPTS=" + javaOptions));
-        command.addAll(command(OPS, directory, "restart", process));
-        Program.run(COMMAND_LIMIT, command.toArray(String[]::new));
+        runWith(javaOptions, command(OPS, directory, "restart", process));
     }
 
     /** Sends SIGHUP to each process, and waits until it has logged {@code answer}. */

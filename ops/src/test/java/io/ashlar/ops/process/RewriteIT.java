@@ -45,7 +45,11 @@ class RewriteIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
     private static final LocalCluster CLUSTER =
-            LocalCluster.start("RewriteIT", "--servers=1", "--device-bytes=" + DEVICE);
+            LocalCluster.start(
+                    "RewriteIT",
+                    "--servers=1",
+                    "--device-bytes=" + DEVICE,
+                    "-Dashlar.timeout.liveness=6s");
 
     private final Path directory;
     private final String store;

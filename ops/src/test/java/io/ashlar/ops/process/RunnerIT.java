@@ -36,11 +36,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests scheduled backups whose runners are killed or frozen while they upload data. */
-@ExtendWith(OnSharedCluster.class)
 @Tag("long")
 class RunnerIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -62,8 +60,10 @@ class RunnerIT {
     }
 
     @Test
-    void aSuccessorFinishesTheBackupAndNoSnapshotRemains(LocalCluster cluster) throws Exception {
-        try (MetadataClient group =
+    void aSuccessorFinishesTheBackupAndNoSnapshotRemains() throws Exception {
+        try (LocalCluster cluster =
+                        LocalCluster.start("RunnerIT", "-Dashlar.timeout.runner-session=10s");
+                MetadataClient group =
                         RaftMetadataClient.connect(cluster.env().get("metadata").asText());
                 ExecutorService threads = Executors.newCachedThreadPool()) {
             Stream.of("r1", "r2")

@@ -3,6 +3,7 @@ package io.ashlar.dataplane.server.control;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.time.Timeouts;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
@@ -66,7 +67,8 @@ public final class Registration {
      * belong to a process whose session has not expired yet.
      */
     private void registerInTime() {
-        long deadline = System.nanoTime() + REGISTER_TIMEOUT.toNanos();
+        long deadline =
+                System.nanoTime() + Timeouts.configured("registration", REGISTER_TIMEOUT).toNanos();
         while (true) {
             try {
                 register();
