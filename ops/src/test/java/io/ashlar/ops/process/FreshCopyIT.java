@@ -3,6 +3,7 @@ package io.ashlar.ops.process;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.ashlar.common.config.Version;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,14 +53,8 @@ class FreshCopyIT {
 
     /** Runs as the user "nobody", in a directory owned by that user, with the build tree hidden. */
     private void theArchiveServesAnOrdinaryUserWithoutItsSources() throws IOException {
-        Path archive;
-        try (var made = Files.newDirectoryStream(Path.of("target"), "ashlar-*.tar.gz")) {
-            var files = made.iterator();
-            Program.require(
-                    files.hasNext(),
-                    "the archive is missing: run 'mvn -Pdistribution -DskipTests package'");
-            archive = files.next();
-        }
+        Path archive = Path.of("target", "ashlar-" + Version.CURRENT + ".tar.gz");
+        Program.requireFile(archive, "the archive: run 'mvn -Pdistribution -DskipTests package'");
         Files.setPosixFilePermissions(scratch, PosixFilePermissions.fromString("rwxr-xr-x"));
         Program.run(LIMIT, "tar", "-xf", archive.toString(), "-C", scratch.toString());
         Program.run(LIMIT, "chown", "-R", "nobody", scratch.toString());
