@@ -277,14 +277,16 @@
             <!-- Tests tagged "exclusive" need an otherwise idle machine, and run after the others. -->
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <environmentVariables>
+                <ASHLAR_JAVA_OPTS>${test.process.flags}</ASHLAR_JAVA_OPTS>
+              </environmentVariables>
+            </configuration>
             <executions>
               <execution>
                 <id>default</id>
                 <configuration>
                   <excludedGroups>exclusive,${test.omitted.tag}</excludedGroups>
-                  <environmentVariables>
-                    <ASHLAR_JAVA_OPTS>${test.process.flags}</ASHLAR_JAVA_OPTS>
-                  </environmentVariables>
                 </configuration>
               </execution>
               <execution>

@@ -17,10 +17,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 @Execution(ExecutionMode.CONCURRENT) // only in the release suite, which enables it
 class StoreFaultPairsTest {
-    static Stream<Arguments> pairs() {
-        return Stream.of(Operation.values())
-                .flatMap(first ->
-                        Stream.of(Operation.values()).map(second -> Arguments.of(first, second)));
+    static List<Arguments> pairs() {
+        return TestForm.part(
+                Stream.of(Operation.values())
+                        .flatMap(first ->
+                                Stream.of(Operation.values())
+                                        .map(second -> Arguments.of(first, second)))
+                        .toList());
     }
 
     @ParameterizedTest

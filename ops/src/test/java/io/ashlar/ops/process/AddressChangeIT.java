@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Restarts peers and servers at other IP addresses under a verifying load, guided by the probes.
  */
 @Tag("long")
+@Tag("full")
 class AddressChangeIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(2);

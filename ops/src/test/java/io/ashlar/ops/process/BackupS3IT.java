@@ -29,11 +29,7 @@ class BackupS3IT {
 
     private static final List<String> SCENARIOS =
             TestForm.choose(
-                    List.of(
-                            "slow-downs-and-lost-replies",
-                            "resume-after-a-kill",
-                            "prune-and-create-together"),
-                    FULL_FORM);
+                    List.of("slow-downs-and-lost-replies", "resume-after-a-kill"), FULL_FORM);
 
     @Test
     void backupsSurviveTheFaultsOfRealServers() {

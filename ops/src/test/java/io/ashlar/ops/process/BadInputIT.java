@@ -71,7 +71,8 @@ class BadInputIT {
 
     /** Expects one error line that contains {@code thing}. A daemon's log lines may precede it. */
     private static void refused(String thing, String... words) {
-        String answer = cluster.launcherFails(words);
+        boolean daemon = words[0].equals("server");
+        String answer = daemon ? cluster.launcherFails(words) : cluster.ashlarFails(words);
 
         List<String> errors = answer.lines().filter(line -> line.startsWith("ashlar: ")).toList();
         assertEquals(List.of(answer.lines().toList().getLast()), errors, answer);

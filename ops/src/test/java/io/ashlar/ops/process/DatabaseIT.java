@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Test;
  * clones and be consistent. {@code -Dashlar.snapshots=50} sets the number of snapshots.
  */
 @Tag("long")
+@Tag("full")
 @Tag("exclusive") // a group snapshot fails if it holds writes back for 500 ms
 class DatabaseIT {
 
-    private static final int SNAPSHOTS =
-            Integer.getInteger("ashlar.snapshots", TestForm.choose(3, 12));
+    private static final int SNAPSHOTS = Integer.getInteger("ashlar.snapshots", 12);
     private static final int SERVERS = 3;
     private static final Duration LIMIT = Duration.ofMinutes(5);
     static final String SCRIPT =

@@ -47,7 +47,7 @@ class FaultsIT {
 
     /** Other tests also freeze a server and lose the leader. The last three scenarios are slow. */
     private static final List<String> SCENARIOS =
-            TestForm.choose(FULL_FORM.subList(0, 4), FULL_FORM);
+            TestForm.choose(FULL_FORM.subList(0, 3), TestForm.part(FULL_FORM));
 
     @TestFactory
     Stream<DynamicTest> losesNothing() throws IOException {

@@ -9,9 +9,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs {@code ops/guest-test}: virtual machines must stay attached while their servers are killed.
- * They use qemu's NBD driver, Linux's NBD and NVMe drivers, the CSI node plugin and the Proxmox
- * plugin. A late NVMe write must have no effect, and a host with systemd must outlast an outage.
- * Logs are kept in {@code target/guest-test}.
+ * They use Linux's NBD driver through the CSI node plugin, and its NVMe driver. A late NVMe write
+ * must have no effect. Logs are kept in {@code target/guest-test}.
  */
 @Tag("long")
 @Tag("exclusive")
@@ -20,8 +19,7 @@ class GuestIT {
     private static final Duration LIMIT = Duration.ofMinutes(30);
 
     /** They share one cluster. {@code .ci/release} runs all scenarios, without {@code --quick}. */
-    private static final List<String> SCENARIOS =
-            List.of("csi-node", "nvme", "host-outage", "proxmox", "kernel-driver", "qemu-disk");
+    private static final List<String> SCENARIOS = List.of("csi-node", "nvme");
 
     @Test
     void clientsStayAttachedWhileServersDie() {

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Metadata peers lose their disks, first one and then a majority. No volume may be lost. */
 @Tag("long")
+@Tag("full")
 class MetadataDiskLossIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(1);

@@ -27,9 +27,10 @@ import org.junit.jupiter.api.Timeout;
  * {@code ashlar.kills.seconds} sets the duration, and {@code ashlar.kills.seed} the random seed.
  */
 @Tag("long")
+@Tag("full")
 class MetadataKillsIT {
     private static final Duration TIME =
-            Duration.ofSeconds(Long.getLong("ashlar.kills.seconds", TestForm.choose(20, 120)));
+            Duration.ofSeconds(Long.getLong("ashlar.kills.seconds", 120));
     private static final int CALLERS = 8;
     private static final int STEPS = 15;
 

@@ -26,9 +26,6 @@ class PackageIT {
 
     private static final int MACHINES = 3;
 
-    /** The number of machines on which the package is removed and installed again. */
-    private static final int REPLACED = TestForm.choose(1, MACHINES);
-
     private static final int COMMANDS = 3;
     private static final int WRITES = 100;
     private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -42,18 +39,28 @@ class PackageIT {
     }
 
     @Test
+    void oneMachineIsInstalledAndBootsWithoutTheOthers() {
+        try (Machines machines = Machines.start("install-one", 1)) {
+            install(machines, 1, DebianPackage.current());
+            bootsBeforeTheCluster(machines);
+            bringsWhatItNeeds(machines);
+        }
+    }
+
+    @Test
+    @Tag("full")
     void threeMachinesBecomeAClusterByThePage() {
         Path debian = DebianPackage.current();
         try (Machines machines = Machines.start("install", MACHINES)) {
             long begin = System.nanoTime();
-            install(machines, debian, () -> bootsBeforeTheCluster(machines));
+            install(machines, debian);
             try (Writer writer = writer(machines)) {
                 long taken = Duration.ofNanos(System.nanoTime() - begin).toSeconds();
                 System.out.println("from the first command to a served volume: " + taken + " s");
-                bringsWhatItNeeds(machines);
+                runsItsUnits(machines);
 
                 staysInstalledUnderAnAttachedDisk(machines);
-                for (int machine = 1; machine <= REPLACED; machine++) {
+                for (int machine = 1; machine <= MACHINES; machine++) {
                     removeAndInstall(machines, machine);
                     writer.awaitMore(WRITES, LIMIT);
                 }
@@ -201,25 +208,29 @@ class PackageIT {
         assertEquals("", machines.run(1, "find /etc/systemd /var/cache -name 'ashlar*'"));
     }
 
-    /** {@code alone} runs while only the first machine is installed, so there is no quorum. */
-    private static void install(Machines machines, Path debian, Runnable alone) {
+    private static void install(Machines machines, Path debian) {
+        for (int machine = 1; machine <= MACHINES; machine++) {
+            install(machines, machine, debian);
+        }
+        // As the page says, these commands fail until the daemons have connected to each other.
+        steps().getLast().forEach(command -> untilItSucceeds(machines, command));
+    }
+
+    private static void install(Machines machines, int machine, Path debian) {
+        machines.bring(machine, debian);
+        for (String command : steps().getFirst()) {
+            machines.run(
+                    machine,
+                    command.replace("--address 10.0.0.1", "--address 10.0.0." + machine)
+                            .replace("ashlar_VERSION_amd64.deb", debian.getFileName() + ""));
+        }
+    }
+
+    private static List<List<String>> steps() {
         List<List<String>> steps = blocks("install/install.md", "The steps");
         assertEquals(2, steps.size(), steps::toString);
         assertTrue(steps.getFirst().size() <= COMMANDS, steps::toString);
-        for (int machine = 1; machine <= MACHINES; machine++) {
-            machines.bring(machine, debian);
-            for (String command : steps.getFirst()) {
-                machines.run(
-                        machine,
-                        command.replace("--address 10.0.0.1", "--address 10.0.0." + machine)
-                                .replace("ashlar_VERSION_amd64.deb", debian.getFileName() + ""));
-            }
-            if (machine == 1) {
-                alone.run();
-            }
-        }
-        // As the page says, these commands fail until the daemons have connected to each other.
-        steps.getLast().forEach(command -> untilItSucceeds(machines, command));
+        return steps;
     }
 
     /** Returns the lines of each command block in a section of the manual. */
@@ -252,17 +263,20 @@ class PackageIT {
                 .replaceFirst(done + "$", "");
     }
 
-    /** Checks the bundled Java runtime, its AOT cache, the licences and the systemd units. */
+    /** Checks the bundled Java runtime, its AOT cache, the licences and the manual page. */
     private static void bringsWhatItNeeds(Machines machines) {
         machines.run(1, "! command -v java");
         machines.run(1, "dpkg-deb --info ashlar_*.deb md5sums | (cd / && md5sum --quiet --check)");
         machines.run(1, "ASHLAR_JAVA_OPTS=-XX:AOTMode=on ashlar --version");
         machines.run(1, "test -s /usr/lib/ashlar/runtime/legal/java.base/LICENSE");
         machines.run(1, "test -s /usr/lib/ashlar/licences/LGPL-2.1.txt");
+        machines.run(1, "zgrep -F 'ashlar volume create NAME' /usr/share/man/man1/ashlar.1.gz");
+    }
+
+    private static void runsItsUnits(Machines machines) {
         machines.run(1, "systemctl is-active ashlar-metadata ashlar-server");
         machines.run(1, "test \"$(stat -c %U /var/lib/ashlar/server)\" = ashlar");
         machines.run(1, "! test -e /bin/kill && systemctl reload ashlar-metadata ashlar-server");
-        machines.run(1, "zgrep -F 'ashlar volume create NAME' /usr/share/man/man1/ashlar.1.gz");
         machines.run(1, "install -d -o ashlar /var/lib/ashlar/backups");
         machines.run(1, "systemctl enable --now ashlar-runner");
         machines.run(1, "ashlar backup schedule demo --every 1w --store /var/lib/ashlar/backups");
@@ -302,7 +316,7 @@ class PackageIT {
         Path current = DebianPackage.current();
         Path earlier = DebianPackage.earlier();
         try (Machines machines = Machines.start("upgrade", MACHINES)) {
-            install(machines, earlier, () -> {});
+            install(machines, earlier);
             try (Writer writer = writer(machines)) {
                 String version = "dpkg-query --show --showformat '${Version}' ashlar";
                 String before = machines.run(1, version);

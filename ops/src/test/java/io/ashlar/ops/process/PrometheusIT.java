@@ -25,6 +25,7 @@ class PrometheusIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final int MIB = 1 << 20;
+    private static final boolean ALL_FAULTS = TestForm.choose(false, true);
 
     /** Matches a metric name in the page. Names of files and alerts contain other characters. */
     private static final Pattern METRIC = Pattern.compile("`([a-z]+(?:_[a-z]+)+)`");
@@ -89,53 +90,67 @@ class PrometheusIT {
                 cluster.ashlar("backup", "unschedule", "db");
                 prometheus.awaitFiring("no schedule needs it");
 
-                // Kill the server that holds a volume's only mirror.
-                String holder = volumeOfOneMirror(cluster, "server-1");
-                cluster.kill(holder);
-                prometheus.awaitFiring(
-                        holder + " is killed",
-                        "AshlarServerDown",
-                        "AshlarVolumeDegraded",
-                        "AshlarVolumeUnavailable");
-                Await.until(
-                        "one volume lacks a mirror",
-                        LIMIT,
-                        () -> prometheus.query("ashlar_volume_mirrors_missing == 1").size(),
-                        volumes -> volumes == 1);
-                cluster.restart(holder);
-                cluster.awaitInSync("db", LIMIT);
-                prometheus.awaitFiring("it is back");
-
-                // Kill a metadata follower and then the leader, so that the quorum is lost.
-                String leader = cluster.metadataLeader();
-                String follower = leader.equals("metadata-1") ? "metadata-2" : "metadata-1";
-                cluster.kill(follower);
-                prometheus.awaitFiring(follower + " is killed", "AshlarMetadataPeerDown");
-                cluster.kill(leader);
-                prometheus.awaitFiring(
-                        leader + " as well", "AshlarMetadataPeerDown", "AshlarMetadataNoLeader");
-                cluster.restart(follower);
-                cluster.restart(leader);
-                prometheus.awaitFiring("both are back");
+                if (ALL_FAULTS) {
+                    loseAServer(cluster, prometheus);
+                    loseTheQuorum(cluster, prometheus);
+                }
                 writer.finish();
             }
 
-            // Fill the devices.
-            cluster.ashlar("volume", "create", "ballast", "--size", "96MiB");
-            String ballast = cluster.uri("server-2", "ballast");
-            try (Program fill = Program.start(List.of("/usr/bin/python3", "-c", FILL, ballast))) {
-                prometheus.awaitEventuallyFiring(
-                        "the devices are full",
-                        LIMIT.multipliedBy(2),
-                        "AshlarDeviceFull",
-                        "AshlarRequestsFail");
-                fill.endInput();
-                fill.succeed(LIMIT);
+            if (ALL_FAULTS) {
+                fillTheDevices(cluster, prometheus);
             }
-            assertEquals(1, cluster.log("server-1").split("is full: writes", -1).length - 1);
-            cluster.ashlar("volume", "delete", "ballast", "--force");
-            prometheus.awaitFiring("it is deleted");
         }
+    }
+
+    /** Kills the server that holds a volume's only mirror. */
+    private static void loseAServer(LocalCluster cluster, Prometheus prometheus) {
+        String holder = volumeOfOneMirror(cluster, "server-1");
+        cluster.kill(holder);
+        prometheus.awaitFiring(
+                holder + " is killed",
+                "AshlarServerDown",
+                "AshlarVolumeDegraded",
+                "AshlarVolumeUnavailable");
+        Await.until(
+                "one volume lacks a mirror",
+                LIMIT,
+                () -> prometheus.query("ashlar_volume_mirrors_missing == 1").size(),
+                volumes -> volumes == 1);
+        cluster.restart(holder);
+        cluster.awaitInSync("db", LIMIT);
+        prometheus.awaitFiring("it is back");
+    }
+
+    /** Kills a metadata follower and then the leader, so that the quorum is lost. */
+    private static void loseTheQuorum(LocalCluster cluster, Prometheus prometheus) {
+        String leader = cluster.metadataLeader();
+        String follower = leader.equals("metadata-1") ? "metadata-2" : "metadata-1";
+        cluster.kill(follower);
+        prometheus.awaitFiring(follower + " is killed", "AshlarMetadataPeerDown");
+        cluster.kill(leader);
+        prometheus.awaitFiring(
+                leader + " as well", "AshlarMetadataPeerDown", "AshlarMetadataNoLeader");
+        cluster.restart(follower);
+        cluster.restart(leader);
+        prometheus.awaitFiring("both are back");
+    }
+
+    private static void fillTheDevices(LocalCluster cluster, Prometheus prometheus) {
+        cluster.ashlar("volume", "create", "ballast", "--size", "96MiB");
+        String ballast = cluster.uri("server-2", "ballast");
+        try (Program fill = Program.start(List.of("/usr/bin/python3", "-c", FILL, ballast))) {
+            prometheus.awaitEventuallyFiring(
+                    "the devices are full",
+                    LIMIT.multipliedBy(2),
+                    "AshlarDeviceFull",
+                    "AshlarRequestsFail");
+            fill.endInput();
+            fill.succeed(LIMIT);
+        }
+        assertEquals(1, cluster.log("server-1").split("is full: writes", -1).length - 1);
+        cluster.ashlar("volume", "delete", "ballast", "--force");
+        prometheus.awaitFiring("it is deleted");
     }
 
     private static void allIsWell(Prometheus prometheus) throws Exception {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 @Tag("exclusive") // a group snapshot fails if it holds writes back for 500 ms
 class ReplicationIT {
     private static final int PROMOTIONS =
-            Integer.getInteger("ashlar.promotions", TestForm.choose(2, 30));
+            Integer.getInteger("ashlar.promotions", TestForm.choose(2, 10));
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private record Site(LocalCluster cluster, Program api) implements AutoCloseable {

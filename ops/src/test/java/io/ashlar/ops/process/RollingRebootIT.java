@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
  * of the four servers.
  */
 @Tag("long")
+@Tag("full")
 class RollingRebootIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final List<String> SERVERS =
@@ -66,7 +67,7 @@ class RollingRebootIT {
             SERVERS.forEach(server -> arguments.add(cluster.uri(server, "db")));
             try (Writer writer = Writer.start(arguments.toArray(String[]::new))) {
                 writer.awaitMore(WRITES, LIMIT);
-                for (String server : SERVERS.subList(0, TestForm.choose(2, SERVERS.size()))) {
+                for (String server : SERVERS) {
                     cluster.ashlar("server", "maintenance", "enter", server);
                     assertNotEquals(Optional.of(server), cluster.volume("db").coordinator());
                     copied += copiedBytes(cluster, server);

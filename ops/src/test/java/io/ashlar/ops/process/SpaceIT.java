@@ -36,7 +36,7 @@ class SpaceIT {
         try (FilledCluster site = new FilledCluster("space", TestForm.choose(2, 3), directory);
                 Neighbour neighbour = new Neighbour(site.cluster(), site.servers())) {
             site.run("settings --balancer off");
-            for (SpaceData data : SpaceData.values()) {
+            for (SpaceData data : TestForm.part(List.of(SpaceData.values()))) {
                 List<CopyOperation> operations =
                         Stream.of(CopyOperation.values())
                                 .filter(each -> CASES.matcher(data + " " + each).matches())
