@@ -1,5 +1,6 @@
 package io.ashlar.common.config;
 
+import io.ashlar.common.api.Internal;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -33,12 +34,18 @@ public record Period(long seconds) {
      * @throws IllegalArgumentException if the text is malformed
      */
     public static Period parse(String text) {
+        return new Period(parseSeconds(text));
+    }
+
+    /** Like {@link #parse}, but also accepts a length of 0. */
+    @Internal
+    public static long parseSeconds(String text) {
         Matcher m = FORM.matcher(text.strip());
         if (!m.matches() || !UNITS.containsKey(m.group(2))) {
             throw new IllegalArgumentException(
                     "'" + text + "' is not a period; write for example 15min, 1h, 1d or 1w");
         }
-        return new Period(Long.parseLong(m.group(1)) * UNITS.getOrDefault(m.group(2), 0L));
+        return Long.parseLong(m.group(1)) * UNITS.getOrDefault(m.group(2), 0L);
     }
 
     /** Formats the period in the largest unit that divides it, as in {@code 15min}. */

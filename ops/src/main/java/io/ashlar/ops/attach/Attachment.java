@@ -82,6 +82,10 @@ public final class Attachment implements AutoCloseable {
             if (deadLimit.toSeconds() < 1) {
                 throw new IllegalArgumentException("timeouts must be at least one second");
             }
+            if (Math.max(requestLimit.toSeconds(), deadLimit.toSeconds()) > Integer.MAX_VALUE) {
+                throw new IllegalArgumentException(
+                        "timeouts must be at most " + Integer.MAX_VALUE + " s");
+            }
         }
 
         /** A device that is writable if the server accepts writes. */

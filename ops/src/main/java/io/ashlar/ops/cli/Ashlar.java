@@ -9,6 +9,7 @@ import io.ashlar.common.config.Version;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
+import io.ashlar.common.time.Durations;
 import io.ashlar.dataplane.server.ServerConfig.OneDevice;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.DeviceClass;
@@ -31,6 +32,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.LocalTime;
 import java.util.HashMap;
 import java.util.List;
@@ -190,6 +192,7 @@ public final class Ashlar {
                 .registerConverter(NbdDevice.class, strictly(NbdDevice::parse))
                 .registerConverter(DeviceClass.class, strictly(DeviceClass::new))
                 .registerConverter(OneDevice.class, strictly(DeviceOption::parse))
+                .registerConverter(Duration.class, strictly(Durations::parse))
                 .registerConverter(Period.class, strictly(Period::parse))
                 .registerConverter(LocalTime.class, strictly(SnapshotSchedules::time))
                 .registerConverter(PeerAddress.class, strictly(PeerAddress::parse))

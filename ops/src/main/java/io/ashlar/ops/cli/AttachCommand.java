@@ -63,20 +63,20 @@ final class AttachCommand implements Runnable {
     @Option(
             names = "--timeout",
             defaultValue = "5",
-            paramLabel = "SECONDS",
+            paramLabel = "DURATION",
             description =
                     "The time after which an unanswered request is resent on another "
-                            + "connection; at least 5 (default: ${DEFAULT-VALUE}).")
-    private int timeout;
+                            + "connection; at least 5s (default: ${DEFAULT-VALUE}).")
+    private Duration timeout = Duration.ZERO;
 
     @Option(
             names = "--dead-timeout",
             defaultValue = "300",
-            paramLabel = "SECONDS",
+            paramLabel = "DURATION",
             description =
                     "How long the device waits for a server before it fails requests "
                             + "(default: ${DEFAULT-VALUE}).")
-    private int deadTimeout;
+    private Duration deadTimeout = Duration.ZERO;
 
     AttachCommand(Session session) {
         this.session = session;
@@ -101,12 +101,7 @@ final class AttachCommand implements Runnable {
 
     private Attachment.Wish request() {
         try {
-            return new Attachment.Wish(
-                    volume,
-                    device,
-                    connections,
-                    Duration.ofSeconds(timeout),
-                    Duration.ofSeconds(deadTimeout));
+            return new Attachment.Wish(volume, device, connections, timeout, deadTimeout);
         } catch (IllegalArgumentException e) {
             throw new StorageException(ErrorCode.INVALID, String.valueOf(e.getMessage()), e);
         }

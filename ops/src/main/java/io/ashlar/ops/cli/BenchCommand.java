@@ -76,9 +76,9 @@ final class BenchCommand implements Runnable {
     @Option(
             names = "--seconds",
             defaultValue = "3",
-            paramLabel = "N",
+            paramLabel = "DURATION",
             description = "The duration of each test (default: ${DEFAULT-VALUE}).")
-    private int seconds;
+    private Duration duration = Duration.ZERO;
 
     @Option(
             names = "--nvme-host",
@@ -142,7 +142,7 @@ final class BenchCommand implements Runnable {
         List<BenchReport.Load> loads = new ArrayList<>();
         for (Job job : JOBS) {
             if (write || !job.writes()) {
-                progress.println(job.name() + " for " + seconds + " s");
+                progress.println(job.name() + " for " + duration.toSeconds() + " s");
                 progress.flush();
                 loads.add(measure.apply(job));
             }
@@ -153,8 +153,7 @@ final class BenchCommand implements Runnable {
     private BenchReport.Load measure(BlockClient client, long bytes, Job job) {
         Workload workload =
                 new Workload(job.random(), job.writes() ? 0 : 100, job.bytes(), job.depth(), 0);
-        LoadGenerator.Result result =
-                LoadGenerator.run(client, workload, bytes, Duration.ofSeconds(seconds));
+        LoadGenerator.Result result = LoadGenerator.run(client, workload, bytes, duration);
         SortedMap<Double, Double> microseconds = new TreeMap<>();
         for (double percentile : PERCENTILES) {
             microseconds.put(percentile, result.latencies().microseconds(percentile));
@@ -175,7 +174,7 @@ final class BenchCommand implements Runnable {
                                 "--bs=" + job.bytes(),
                                 "--iodepth=" + job.depth(),
                                 "--time_based",
-                                "--runtime=" + seconds,
+                                "--runtime=" + duration.toSeconds(),
                                 "--randrepeat=0",
                                 "--norandommap",
                                 "--output-format=json")

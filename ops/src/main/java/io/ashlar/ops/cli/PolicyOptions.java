@@ -4,6 +4,7 @@ import io.ashlar.common.config.ByteSize;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.ops.action.Arguments;
 import io.ashlar.ops.action.volume.PolicyChange;
+import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -46,11 +47,11 @@ final class PolicyOptions {
 
     @Option(
             names = "--burst",
-            paramLabel = "SECONDS",
+            paramLabel = "DURATION",
             description =
                     "Seconds of unused allowance that the volume may spend in a burst "
                             + "(default: 0 for a new volume).")
-    private Optional<Long> burst = Optional.empty();
+    private Optional<Duration> burst = Optional.empty();
 
     /** Returns {@code current} with the given options applied. */
     VolumePolicy of(VolumePolicy current) {
@@ -62,7 +63,7 @@ final class PolicyOptions {
                         rules.strictZones,
                         iops,
                         bandwidth.map(ByteSize::bytes),
-                        burst)
+                        burst.map(Duration::toSeconds))
                 .applyTo(current);
     }
 

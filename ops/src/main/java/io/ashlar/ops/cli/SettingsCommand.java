@@ -43,11 +43,11 @@ final class SettingsCommand implements Runnable {
 
     @Option(
             names = "--repair-after",
-            paramLabel = "SECONDS",
+            paramLabel = "DURATION",
             description =
                     "How long a server or device may be unavailable before its mirrors "
                             + "are rebuilt elsewhere (default: 600 in a new cluster).")
-    private Optional<Long> repairAfter = Optional.empty();
+    private Optional<Duration> repairAfter = Optional.empty();
 
     @Option(
             names = "--balancer",
@@ -104,7 +104,7 @@ final class SettingsCommand implements Runnable {
         try {
             return new ClusterSettings(
                     copyBudget.map(ByteSize::bytes).orElse(now.copyBytesPerSecond()),
-                    repairAfter.map(Duration::ofSeconds).orElse(now.repairAfter()));
+                    repairAfter.orElse(now.repairAfter()));
         } catch (IllegalArgumentException | ArithmeticException e) {
             throw new StorageException(ErrorCode.INVALID, String.valueOf(e.getMessage()), e);
         }

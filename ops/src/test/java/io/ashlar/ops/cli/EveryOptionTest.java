@@ -168,6 +168,7 @@ class EveryOptionTest {
                     argument.paramLabel().equals("BYTES") ? "4096" : "2";
             case "Path", "OneDevice" -> directory.toString();
             case "ByteSize" -> "1GiB";
+            case "Duration" -> "1min";
             case "Period" -> "1d";
             case "LocalTime" -> "02:30";
             case "HostPort" -> ADDRESS;
@@ -188,6 +189,7 @@ class EveryOptionTest {
             case "KEY=VALUE" -> "tier=gold";
             case "NAME=BYTES" -> "db=4096";
             case "VOLUME@NAME", "VOLUME[@NAME]" -> "db@monday";
+            case "DURATION" -> "2s";
             case "PERIOD" -> "1d";
             case "SIZE" -> "1GiB";
             case "URL" -> "https://" + ADDRESS;
