@@ -8,6 +8,7 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.time.ZoneId;
 
 /** Enforces the dependency order of packages, above all: ops, dataplane, metadata.api, common. */
 @AnalyzeClasses(
@@ -43,6 +44,15 @@ class ArrowsTest {
                     .should()
                     .dependOnClassesThat()
                     .resideInAPackage("io.ashlar.dataplane..");
+
+    @ArchTest
+    static final ArchRule localTimesHaveOneFormat =
+            noClasses()
+                    .that()
+                    .doNotHaveFullyQualifiedName("io.ashlar.ops.report.Times")
+                    .should()
+                    .callMethod(ZoneId.class, "systemDefault")
+                    .because("printed times name their zone");
 
     @ArchTest
     static final ArchRule commonKnowsNoMetadata =

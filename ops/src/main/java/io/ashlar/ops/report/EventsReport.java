@@ -4,18 +4,12 @@ import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.Printable;
 import io.ashlar.metadata.model.NewsRow;
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** A list of cluster events, oldest first. */
 public record EventsReport(List<Event> events) implements Report {
-
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT)
-                    .withZone(ZoneId.systemDefault());
 
     /**
      * One cluster event.
@@ -50,7 +44,7 @@ public record EventsReport(List<Event> events) implements Report {
 
         @Override
         public String text() {
-            return TIME.format(Instant.parse(at)) + "  " + Printable.line(message);
+            return Times.local(Instant.parse(at)) + "  " + Printable.line(message);
         }
     }
 

@@ -4,8 +4,6 @@ import io.ashlar.ops.explain.Explanation;
 import io.ashlar.ops.explain.Finding;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
@@ -17,10 +15,6 @@ import java.util.StringJoiner;
  * @param more the number of degraded volumes that are not explained here
  */
 public record ExplainReport(List<Explanation> explanations, long more) implements Report {
-
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT)
-                    .withZone(ZoneId.systemDefault());
 
     @Override
     public String text() {
@@ -57,7 +51,7 @@ public record ExplainReport(List<Explanation> explanations, long more) implement
                 past.toMinutes() < 2
                         ? past.toSeconds() + " s"
                         : past.toHours() < 2 ? past.toMinutes() + " min" : past.toHours() + " h";
-        return TIME.format(Instant.ofEpochMilli(millis)) + ", for " + ago;
+        return Times.local(Instant.ofEpochMilli(millis)) + ", for " + ago;
     }
 
     private static void add(StringJoiner lines, String label, String text) {

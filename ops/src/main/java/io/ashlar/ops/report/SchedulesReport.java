@@ -58,7 +58,7 @@ public record SchedulesReport(List<Schedule> schedules) implements Report {
 
     @Override
     public String text() {
-        TextTable table = new TextTable("VOLUMES", "EVERY", "AT", "KEEP", "NEXT", "STATE");
+        TextTable table = new TextTable("VOLUMES", "EVERY", "AT (UTC)", "KEEP", "NEXT", "STATE");
         for (Schedule s : schedules) {
             table.row(
                     String.join(",", s.volumes),

@@ -53,7 +53,7 @@ class TutorialIT {
                             "|",
                             "\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}", // ids
                             "(?<=127\\.0\\.0\\.1:)\\d+", // ports
-                            "\\d{4}-\\d\\d-\\d\\d[ T][\\d:.]+Z?|\\d{8}-\\d{6}", // times
+                            "\\d{4}-\\d\\d-\\d\\d[ T][\\d:.]+(Z| UTC[-+\\d:]*)?|\\d{8}-\\d{6}", // times
                             "(?<=for )\\d+ s\\b|\\b\\d+s\\b", // ages
                             "\\d+ s(?= +5s)|(?<=point-|diverged-)\\d+", // lags and points
                             "(?<=1 ops; ).*", // qemu-io's duration and rate
