@@ -185,8 +185,7 @@ public final class Ashlar {
         // No option needs picocli's converters for these types, and loading them takes time.
         System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
         CommandLine ashlar = new CommandLine(new Ashlar(session));
-        Subcommands.neededFor(arguments, session, devClusters, out, err)
-                .forEach(ashlar::addSubcommand);
+        Subcommands.addTo(ashlar, arguments, session, devClusters, out, err);
         ashlar.registerConverter(ByteSize.class, strictly(ByteSize::parse))
                 .registerConverter(HostPort.class, strictly(HostPort::parse))
                 .registerConverter(NbdDevice.class, strictly(NbdDevice::parse))
@@ -200,6 +199,7 @@ public final class Ashlar {
                 .registerConverter(SnapshotName.class, strictly(VolumeExports::parseSnapshotName))
                 .registerConverter(VolumeSpec.class, strictly(VolumeSpec::parse))
                 .setCaseInsensitiveEnumValuesAllowed(true)
+                .setExecutionStrategy(new WaitOptions(session))
                 .setExecutionExceptionHandler(failures)
                 .setParameterExceptionHandler(failures)
                 .setOut(out)

@@ -23,6 +23,7 @@ import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.Hold;
 import io.ashlar.ops.backup.PruneResult;
 import io.ashlar.ops.backup.Retention;
+import io.ashlar.ops.cli.session.BackgroundCommand;
 import io.ashlar.ops.cli.session.Confirmation;
 import io.ashlar.ops.cli.session.CopyProgress;
 import io.ashlar.ops.cli.session.Session;
@@ -59,6 +60,7 @@ import picocli.CommandLine.Spec;
 /** {@code ashlar backup}: the subcommands that work directly on a backup store. */
 @Command(
         name = "backup",
+        addMethodSubcommands = false,
         description = "Manages incremental backups of volumes in a directory or an S3 bucket.")
 final class BackupCommands {
     private final Session session;
@@ -94,6 +96,7 @@ final class BackupCommands {
         run(store, work, _ -> Optional.empty());
     }
 
+    @LongRunning(until = "the backup is stored", local = true)
     @Command(
             name = "create",
             description =
@@ -111,6 +114,19 @@ final class BackupCommands {
                 backups ->
                         new BackupsReport(
                                 List.of(row(creation(store).create(backups, target, full)))));
+    }
+
+    /** For commands that show no progress. If no backup matches, their caller waits for the end. */
+    private static Backups beginWork(Backups backups, Optional<String> target) {
+        if (BackgroundCommand.isThisProcess()) {
+            Optional<SnapshotName> one = target.flatMap(SnapshotName::of);
+            if (backups.listing(one.map(SnapshotName::volume).or(() -> target)).backups().stream()
+                    .anyMatch(backup ->
+                            one.isEmpty() || one.get().snapshot().equals(backup.name()))) {
+                BackgroundCommand.workBegins();
+            }
+        }
+        return backups;
     }
 
     private Progress progress() {
@@ -201,6 +217,7 @@ final class BackupCommands {
                 b.volumeId());
     }
 
+    @LongRunning(until = "the backup is restored", local = true)
     @Command(
             name = "restore",
             description =
@@ -303,6 +320,7 @@ final class BackupCommands {
                                 .formatted(new ByteSize(bytes)));
     }
 
+    @LongRunning(until = "the backups are verified", local = true)
     @Command(
             name = "verify",
             description =
@@ -317,7 +335,9 @@ final class BackupCommands {
             @Mixin StoreOptions store) {
         run(
                 store,
-                backups -> new BackupCheckReport(new BackupChecks(backups).verify(target)),
+                backups ->
+                        new BackupCheckReport(
+                                new BackupChecks(beginWork(backups, target)).verify(target)),
                 report ->
                         Optional.of(
                                         report.backups().stream()
@@ -331,6 +351,7 @@ final class BackupCommands {
                                                 + " backups are damaged"));
     }
 
+    @LongRunning(until = "the backups are repaired", local = true)
     @Command(
             name = "repair",
             description = {
@@ -341,7 +362,7 @@ final class BackupCommands {
         run(
                 store,
                 backups ->
-                        new BackupChecks(backups)
+                        new BackupChecks(beginWork(backups, Optional.of(volume)))
                                 .repair(volume, () -> creation(store).repair(backups, volume)),
                 report ->
                         Optional.of(report.damaged().size())
@@ -351,6 +372,7 @@ final class BackupCommands {
                                                 + " backups are still damaged: restore them with --skip-unreadable, or remove them with 'ashlar backup delete'"));
     }
 
+    @LongRunning(until = "the space is freed", local = true)
     @Command(
             name = "prune",
             description =
@@ -379,11 +401,12 @@ final class BackupCommands {
                 store,
                 backups -> {
                     PruneResult result =
-                            backups.applyRetention(
-                                    volume,
-                                    retention,
-                                    normalized(cluster).or(this::reachableCluster),
-                                    dryRun);
+                            beginWork(backups, Optional.of(volume))
+                                    .applyRetention(
+                                            volume,
+                                            retention,
+                                            normalized(cluster).or(this::reachableCluster),
+                                            dryRun);
                     Backups.Pruned pruned = result.pruned();
                     return new BackupRetentionReport(
                             new BackupPruneReport(volume, pruned.deleted(), pruned.bytes(), dryRun),

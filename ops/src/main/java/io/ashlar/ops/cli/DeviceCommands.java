@@ -25,8 +25,10 @@ import io.ashlar.ops.action.server.DeviceNames;
 import io.ashlar.ops.action.server.MirrorMoves;
 import io.ashlar.ops.cli.image.DeviceReports;
 import io.ashlar.ops.cli.image.MirrorExport;
+import io.ashlar.ops.cli.session.BackgroundCommand;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cluster.MetadataRequests;
+import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.daemon.DefaultCapacity;
 import io.ashlar.ops.report.DeviceCapacityReport;
 import io.ashlar.ops.report.DeviceExportReport;
@@ -50,6 +52,7 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
         name = "device",
+        addMethodSubcommands = false,
         description =
                 "Inspects, verifies, grows and exports offline devices, and replaces, "
                         + "adopts, drains or removes devices.")
@@ -100,6 +103,7 @@ final class DeviceCommands {
         session.print(new DoneReport("classified", device));
     }
 
+    @LongRunning(until = "the device is empty", waits = false)
     @Command(
             name = "drain",
             description = {
@@ -108,17 +112,16 @@ final class DeviceCommands {
             })
     void drain(
             @Parameters(paramLabel = "SERVER") String server,
-            @Parameters(paramLabel = "DEVICE") String device,
-            @Option(names = "--wait", description = "Waits until the device is empty.")
-                    boolean wait) {
+            @Parameters(paramLabel = "DEVICE") String device) {
+        Wait wait = session.newWait();
         DoneReport report =
                 session.withClient(metadata -> {
                     MirrorMoves moves = new MirrorMoves(MetadataRequests.over(metadata));
                     DeviceId id = moves.drain(server, device, true);
-                    if (wait) {
-                        moves.awaitDrained(id);
+                    if (wait.enabled()) {
+                        moves.awaitDrained(id, wait);
                     }
-                    return new DoneReport(wait ? "drained" : "draining", device);
+                    return new DoneReport(wait.enabled() ? "drained" : "draining", device);
                 });
         session.print(report);
     }
@@ -263,6 +266,7 @@ final class DeviceCommands {
                                         + " name"));
     }
 
+    @LongRunning(until = "all blocks are checked", local = true)
     @Command(
             name = "verify",
             description =
@@ -270,6 +274,7 @@ final class DeviceCommands {
                             + "is 1 if any is damaged.")
     int verify(@Parameters(paramLabel = "DIR") Path directory) {
         try (DeviceInspector inspector = DeviceInspector.open(directory)) {
+            BackgroundCommand.workBegins();
             VerifyReport report =
                     new VerifyReport(
                             DeviceReports.of(inspector.report()),
@@ -280,6 +285,7 @@ final class DeviceCommands {
         }
     }
 
+    @LongRunning(until = "the image is written", local = true)
     @Command(
             name = "export",
             description = {

@@ -4,6 +4,9 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.CancelOperation;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.cluster.Answers;
+import io.ashlar.ops.cluster.MetadataRequests;
+import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.report.ApiJobsReport;
 import java.util.Optional;
 import java.util.UUID;
@@ -21,9 +24,10 @@ final class JobCommands {
 
     @Command(name = "list", description = "Lists the jobs of the last 24 hours, oldest first.")
     void list() {
-        print(Optional.empty());
+        session.print(read(session, Optional.empty()));
     }
 
+    @LongRunning(until = "the job has stopped", waits = false)
     @Command(
             name = "cancel",
             description =
@@ -31,12 +35,24 @@ final class JobCommands {
     void cancel(
             @Parameters(paramLabel = "ID", description = "The id that 'job list' shows.") UUID id) {
         session.submit(new CancelOperation(id), Answer.Done.class);
-        print(Optional.of(id));
+        Wait wait = session.newWait();
+        session.print(
+                session.withClient(client -> {
+                    MetadataRequests metadata = MetadataRequests.over(client);
+                    ApiJobsReport report = read(metadata, Optional.of(id));
+                    while (wait.enabled()
+                            && report.jobs().stream().anyMatch(job -> job.phase().isPresent())) {
+                        wait.pause("the cancellation of job " + id);
+                        report =
+                                Answers.retryWhileUnavailable(
+                                        () -> read(metadata, Optional.of(id)));
+                    }
+                    return report;
+                }));
     }
 
-    private void print(Optional<UUID> id) {
-        session.print(
-                ApiJobsReport.of(
-                        session.ask(new Query.ListOperations(id), Answer.Operations.class)));
+    private static ApiJobsReport read(MetadataRequests metadata, Optional<UUID> id) {
+        return ApiJobsReport.of(
+                metadata.ask(new Query.ListOperations(id), Answer.Operations.class));
     }
 }

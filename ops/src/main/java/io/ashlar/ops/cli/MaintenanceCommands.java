@@ -4,11 +4,16 @@ import io.ashlar.common.config.Period;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.MaintenanceWindow.Check;
+import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.metadata.raft.PeerSurvey;
 import io.ashlar.ops.action.server.ServerMaintenance;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cluster.MetadataRequests;
+import io.ashlar.ops.cluster.Wait;
+import io.ashlar.ops.report.DoneReport;
+import io.ashlar.ops.report.Report;
 import java.time.Duration;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -24,6 +29,7 @@ final class MaintenanceCommands {
         this.session = session;
     }
 
+    @LongRunning(until = "the server can be stopped", timeout = "5min")
     @Command(
             name = "enter",
             description = {
@@ -47,58 +53,48 @@ final class MaintenanceCommands {
             @Option(
                             names = "--force",
                             description = "Skips all checks. Volumes may become unavailable.")
-                    boolean force,
-            @Option(
-                            names = "--timeout",
-                            paramLabel = "PERIOD",
-                            defaultValue = "5min",
-                            description =
-                                    "How long to wait for the handovers (default: ${DEFAULT-VALUE}).")
-                    Period timeout) {
+                    boolean force) {
+        Wait wait = session.newWait();
         Check check = force ? Check.NONE : allowNoSpare ? Check.ALLOW_NO_SPARE : Check.SPARE_COPY;
         PeerSurvey survey = session.survey();
+        Duration window = Duration.ofSeconds(duration.seconds());
         session.print(
-                session.withClient(
+                session.<Report>withClient(
                         survey,
-                        metadata ->
-                                maintenance(metadata, server, timeout)
-                                        .enter(
-                                                Duration.ofSeconds(duration.seconds()),
-                                                check,
-                                                ServerMaintenance.memberStates(
-                                                        survey, MetadataRequests.over(metadata)))));
+                        metadata -> {
+                            ServerMaintenance maintenance = maintenance(metadata, server, wait);
+                            List<PeerState> peers =
+                                    ServerMaintenance.memberStates(
+                                            survey, MetadataRequests.over(metadata));
+                            return wait.enabled()
+                                    ? maintenance.enter(window, check, peers)
+                                    : new DoneReport(
+                                            "entering maintenance",
+                                            server,
+                                            maintenance.enterWithoutWaiting(window, check, peers));
+                        }));
     }
 
+    @LongRunning(
+            until =
+                    "the server is back and in sync. Without waiting, maintenance mode ends at once, even if the server is down",
+            timeout = "1h")
     @Command(
             name = "exit",
             description =
                     "Waits for a server to return, ends its maintenance mode, and waits until its mirrors are in sync and its NVMe hosts have reconnected.")
-    void exit(
-            @Parameters(paramLabel = "NAME") String server,
-            @Option(
-                            names = "--no-wait",
-                            description =
-                                    "Ends maintenance mode at once, even if the server is down.")
-                    boolean noWait,
-            @Option(
-                            names = "--timeout",
-                            paramLabel = "PERIOD",
-                            defaultValue = "1h",
-                            description =
-                                    "How long to wait for the server and its mirrors (default: ${DEFAULT-VALUE}).")
-                    Period timeout) {
+    void exit(@Parameters(paramLabel = "NAME") String server) {
+        Wait wait = session.newWait();
         session.print(
                 session.withClient(metadata -> {
-                    ServerMaintenance maintenance = maintenance(metadata, server, timeout);
-                    return noWait ? maintenance.exitWithoutWaiting() : maintenance.exit();
+                    ServerMaintenance maintenance = maintenance(metadata, server, wait);
+                    return wait.enabled() ? maintenance.exit() : maintenance.exitWithoutWaiting();
                 }));
     }
 
     private static ServerMaintenance maintenance(
-            MetadataClient metadata, String server, Period timeout) {
+            MetadataClient metadata, String server, Wait wait) {
         return new ServerMaintenance(
-                MetadataRequests.over(metadata),
-                new ServerId(server),
-                Duration.ofSeconds(timeout.seconds()));
+                MetadataRequests.over(metadata), new ServerId(server), wait.timeout());
     }
 }

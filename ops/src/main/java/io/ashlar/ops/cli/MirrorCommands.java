@@ -3,6 +3,7 @@ package io.ashlar.ops.cli;
 import io.ashlar.ops.action.server.MirrorMoves;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cluster.MetadataRequests;
+import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.report.MoveReport;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -19,6 +20,7 @@ final class MirrorCommands {
         this.session = session;
     }
 
+    @LongRunning(until = "the mirrors have moved", waits = false)
     @Command(
             name = "move",
             description = {
@@ -45,18 +47,17 @@ final class MirrorCommands {
                             paramLabel = "INDEX",
                             description =
                                     "Moves only the mirror of this extent (default: all extents).")
-                    Optional<Integer> extent,
-            @Option(names = "--wait", description = "Waits until the mirrors have moved.")
-                    boolean wait) {
+                    Optional<Integer> extent) {
+        Wait wait = session.newWait();
         int mirrors =
                 session.withClient(metadata -> {
                     MirrorMoves moves = new MirrorMoves(MetadataRequests.over(metadata));
                     MirrorMoves.Started started = moves.move(volume, from, to, extent);
-                    if (wait) {
-                        moves.awaitMoved(volume, started);
+                    if (wait.enabled()) {
+                        moves.awaitMoved(volume, started, wait);
                     }
                     return started.sources().size();
                 });
-        session.print(new MoveReport(volume, from, to, mirrors, wait));
+        session.print(new MoveReport(volume, from, to, mirrors, wait.enabled()));
     }
 }

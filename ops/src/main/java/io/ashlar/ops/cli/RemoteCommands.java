@@ -22,6 +22,7 @@ import picocli.CommandLine.Parameters;
 /** {@code ashlar remote}: the other clusters, from which this one pulls replicas. */
 @Command(
         name = "remote",
+        addMethodSubcommands = false,
         description = "Adds, lists and removes the clusters from which this one pulls replicas.")
 final class RemoteCommands {
     private final Session session;

@@ -14,17 +14,18 @@ import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.replication.FailoverWarnings;
 import io.ashlar.ops.replication.ReplicaDrill;
 import io.ashlar.ops.replication.ReplicationGroups;
+import io.ashlar.ops.replication.ReplicationGroups.Found;
 import io.ashlar.ops.replication.RoleChanges;
 import io.ashlar.ops.replication.SharedClient;
 import io.ashlar.ops.replication.SiteRoles;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.ReplicationReport;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,8 +38,14 @@ import picocli.CommandLine.Spec;
 /** {@code ashlar replication}: the groups of volumes that are replicated with another cluster. */
 @Command(
         name = "replication",
+        addMethodSubcommands = false,
         description = "Replicates groups of volumes to another cluster, and fails over to it.")
 final class ReplicationCommands {
+    /**
+     * The replica reports its lag, so its content seems newer by the time that the report takes.
+     */
+    private static final long REPORT_DELAY_MILLIS = 10_000;
+
     private final Session session;
     private final ReplicationGroups groups;
 
@@ -96,6 +103,7 @@ final class ReplicationCommands {
         this.groups = new ReplicationGroups(session);
     }
 
+    @LongRunning(until = "the replica has its first point", waits = false)
     @Command(
             name = "create",
             description = "Offers volumes to a remote, which creates replicas of the same names.")
@@ -118,9 +126,13 @@ final class ReplicationCommands {
                         settings.of(ReplicationSettings.DEFAULT),
                         false);
         Answers.retryWhileUnavailable(() -> session.submit(command, Answer.Done.class));
+        if (session.newWait().enabled()) {
+            await(name, group -> group.row().status().syncedMillis() > 0);
+        }
         show(name);
     }
 
+    @LongRunning(until = "the replica has the volumes", waits = false)
     @Command(
             name = "add",
             description =
@@ -130,7 +142,17 @@ final class ReplicationCommands {
             @Parameters(paramLabel = "VOLUME", arity = "1..*") List<String> volumes) {
         AddToReplication command = new AddToReplication(name, volumes, UUID.randomUUID());
         Answers.retryWhileUnavailable(() -> session.submit(command, Answer.Done.class));
+        if (session.newWait().enabled()) {
+            long added = groups.get(name).nowMillis() + REPORT_DELAY_MILLIS;
+            await(name, group -> group.row().status().syncedMillis() > added);
+        }
         show(name);
+    }
+
+    private Found await(String name, Predicate<Found> condition) {
+        return session.withClient(metadata ->
+                new ReplicationGroups(MetadataRequests.over(metadata))
+                        .await(name, condition, session.newWait()));
     }
 
     @Command(name = "list", description = "Lists the groups with their roles and lag.")
@@ -206,6 +228,7 @@ final class ReplicationCommands {
         outcome.check();
     }
 
+    @LongRunning(until = "clients can attach the volumes", timeout = "10min")
     @Command(
             name = "promote",
             description =
@@ -222,20 +245,13 @@ final class ReplicationCommands {
                             names = "--accept-loss",
                             description =
                                     "Confirms --force, which otherwise only shows the age of that point.")
-                    boolean acceptLoss,
-            @Option(
-                            names = "--timeout",
-                            paramLabel = "SECONDS",
-                            defaultValue = "600",
-                            description =
-                                    "How long to wait for the promotion (default: ${DEFAULT-VALUE}).")
-                    long timeout) {
+                    boolean acceptLoss) {
         if (site.replaces(name)) {
             changeAll(
                     site,
                     roles -> {
                         roles.checkLoss(!force || acceptLoss);
-                        return roles.promote(force, Duration.ofSeconds(timeout));
+                        return roles.promote(force, session.newWait());
                     });
             return;
         }
@@ -243,15 +259,18 @@ final class ReplicationCommands {
         if (force) {
             changes.checkLoss(acceptLoss);
         }
-        session.print(changes.promote(force, Duration.ofSeconds(timeout)));
+        session.print(changes.promote(force, session.newWait()));
     }
 
+    @LongRunning(until = "this cluster has caught up with the primary", waits = false)
     @Command(
             name = "rejoin",
             description =
                     "Ends a split brain: this cluster keeps its content in snapshots, and becomes the replica.")
     void rejoin(@Parameters(paramLabel = "GROUP") String name) {
-        session.print(new RoleChanges(session, name).rejoin());
+        ReplicationReport begun = new RoleChanges(session, name).rejoin();
+        session.print(
+                session.newWait().enabled() ? await(name, Found::hasCaughtUp).report() : begun);
     }
 
     @Command(

@@ -14,6 +14,7 @@ import io.ashlar.ops.action.rewrite.SnapshotRevert;
 import io.ashlar.ops.action.rewrite.UndoOptions;
 import io.ashlar.ops.action.rewrite.VolumeRewrite;
 import io.ashlar.ops.cli.image.ImageTransfer;
+import io.ashlar.ops.cli.session.BackgroundCommand;
 import io.ashlar.ops.cli.session.CopyProgress;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cli.session.Warnings;
@@ -33,6 +34,7 @@ import picocli.CommandLine.Parameters;
 /** {@code ashlar rewrite}: the reverts, restores and imports that have not ended. */
 @Command(
         name = "rewrite",
+        addMethodSubcommands = false,
         description = "Lists, finishes and undoes interrupted reverts, restores and imports.")
 final class RewriteCommands {
 
@@ -63,6 +65,7 @@ final class RewriteCommands {
                 }));
     }
 
+    @LongRunning(until = "the volume has its new content", local = true)
     @Command(
             name = "finish",
             description = {
@@ -114,6 +117,7 @@ final class RewriteCommands {
         warnings.succeeded();
     }
 
+    @LongRunning(until = "the volume has its previous content", local = true)
     @Command(
             name = "undo",
             description = {
@@ -128,7 +132,11 @@ final class RewriteCommands {
                             description =
                                     "Writes zeros where the previous content cannot be read, and lists those ranges. The exit code is 1 if there are any.")
                     boolean skipUnreadable) {
-        UndoReport report = rewrite(name).undo(new UndoOptions(force, false, skipUnreadable));
+        VolumeRewrite rewrite = rewrite(name);
+        if (BackgroundCommand.isThisProcess() && rewrite.unfinished().isPresent()) {
+            BackgroundCommand.workBegins();
+        }
+        UndoReport report = rewrite.undo(new UndoOptions(force, false, skipUnreadable));
         session.print(report);
         if (!report.skipped().isEmpty()) {
             throw new StorageException(

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,14 +27,13 @@ import picocli.CommandLine.Option;
 final class ScheduledBackupCommands {
     private ScheduledBackupCommands() {}
 
-    /** Adds these subcommands to {@code backup}. */
-    static CommandLine addTo(Object backup, Session session, PrintWriter err) {
-        return new CommandLine(backup)
-                .addSubcommand(new Schedule(session, new Warnings(session, err)))
-                .addSubcommand(new Schedules(session))
-                .addSubcommand(new Unschedule(session))
-                .addSubcommand(new RunNow(session))
-                .addSubcommand(new Drill(session));
+    static List<Object> all(Session session, PrintWriter err) {
+        return List.of(
+                new Schedule(session, new Warnings(session, err)),
+                new Schedules(session),
+                new Unschedule(session),
+                new RunNow(session),
+                new Drill(session));
     }
 
     private static <R> R use(Session session, Function<ScheduledBackups, R> work) {
@@ -209,6 +207,7 @@ final class ScheduledBackupCommands {
         }
     }
 
+    @LongRunning(until = "the backups are stored")
     @Command(
             name = "run",
             description =
@@ -216,9 +215,6 @@ final class ScheduledBackupCommands {
     static final class RunNow implements Runnable {
         private final Session session;
         @Mixin private Selection which = new Selection();
-
-        @Option(names = "--no-wait", description = "Returns as soon as the run is requested.")
-        private boolean noWait;
 
         RunNow(Session session) {
             this.session = session;
@@ -232,7 +228,10 @@ final class ScheduledBackupCommands {
                             .map(labels ->
                                     session.withClient(metadata ->
                                             ScheduleSelectors.ofBackups(metadata)
-                                                    .run(labels, which.location(), !noWait)))
+                                                    .run(
+                                                            labels,
+                                                            which.location(),
+                                                            session.newWait())))
                             .orElseGet(() ->
                                     use(
                                             session,
@@ -240,10 +239,11 @@ final class ScheduledBackupCommands {
                                                     all.run(
                                                             which.target.volumes(),
                                                             which.location(),
-                                                            !noWait))));
+                                                            session.newWait()))));
         }
     }
 
+    @LongRunning(until = "the drills have ended")
     @Command(
             name = "drill",
             description = {
@@ -253,9 +253,6 @@ final class ScheduledBackupCommands {
     static final class Drill implements Runnable {
         private final Session session;
         @Mixin private Selection which = new Selection();
-
-        @Option(names = "--no-wait", description = "Returns as soon as the drill is requested.")
-        private boolean noWait;
 
         Drill(Session session) {
             this.session = session;
@@ -269,7 +266,10 @@ final class ScheduledBackupCommands {
                             .map(labels ->
                                     session.withClient(metadata ->
                                             ScheduleSelectors.ofBackups(metadata)
-                                                    .drill(labels, which.location(), !noWait)))
+                                                    .drill(
+                                                            labels,
+                                                            which.location(),
+                                                            session.newWait())))
                             .orElseGet(() ->
                                     use(
                                             session,
@@ -277,7 +277,7 @@ final class ScheduledBackupCommands {
                                                     all.drill(
                                                             which.target.volumes(),
                                                             which.location(),
-                                                            !noWait))));
+                                                            session.newWait()))));
         }
     }
 }

@@ -20,8 +20,11 @@ import io.ashlar.metadata.api.Command.DrainServer;
 import io.ashlar.metadata.api.Query.ListServers;
 import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.ops.action.server.MirrorMoves;
 import io.ashlar.ops.action.server.ServerRetirement;
 import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.cluster.MetadataRequests;
+import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.daemon.CertificateReporter;
 import io.ashlar.ops.daemon.DeviceOption;
 import io.ashlar.ops.daemon.HangupSignal;
@@ -221,11 +224,11 @@ final class ServerCommand implements Runnable {
 
     @Option(
             names = "--lease-follow-delay",
-            paramLabel = "SECONDS",
+            paramLabel = "DURATION",
             description =
                     "Hands a volume's lease to another server when all its clients have "
                             + "been attached through that server for this long; 0 disables it (default: 30).")
-    private long leaseFollowDelay = ServerConfig.DEFAULT_LEASE_FOLLOW_DELAY.toSeconds();
+    private Duration leaseFollowDelay = ServerConfig.DEFAULT_LEASE_FOLLOW_DELAY;
 
     @Option(
             names = "--metrics",
@@ -304,7 +307,7 @@ final class ServerCommand implements Runnable {
                     new ServerConfig.Advertised(advertisePeer, advertiseNbd),
                     directWrites == OnOff.ON,
                     inlineIo == OnOff.ON,
-                    Duration.ofSeconds(leaseFollowDelay),
+                    leaseFollowDelay,
                     nvme.config());
         } catch (IllegalArgumentException e) {
             throw new StorageException(ErrorCode.INVALID, String.valueOf(e.getMessage()), e);
@@ -349,6 +352,7 @@ final class ServerCommand implements Runnable {
         session.print(watch, () -> ServersReport.of(servers()));
     }
 
+    @LongRunning(until = "the server has no mirrors", waits = false)
     @Command(
             name = "drain",
             description =
@@ -362,7 +366,16 @@ final class ServerCommand implements Runnable {
                                     "Drains the server even if it has the last path of an NVMe host.")
                     boolean force) {
         new ServerRetirement(session, new ServerId(server)).drain(force);
-        session.print(DoneReport.of("draining", server, stuck(server)));
+        Wait wait = session.newWait();
+        if (wait.enabled()) {
+            session.withClient(metadata -> {
+                new MirrorMoves(MetadataRequests.over(metadata))
+                        .awaitDrained(new ServerId(server), wait);
+                return server;
+            });
+        }
+        session.print(
+                DoneReport.of(wait.enabled() ? "drained" : "draining", server, stuck(server)));
     }
 
     /**

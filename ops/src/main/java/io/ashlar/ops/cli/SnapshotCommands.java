@@ -38,6 +38,7 @@ import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cli.session.Warnings;
 import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.MetadataRequests;
+import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.LabelsReport;
 import io.ashlar.ops.report.MarkReport;
@@ -47,7 +48,6 @@ import io.ashlar.ops.report.SizedSnapshotsReport;
 import io.ashlar.ops.report.SnapshotsReport;
 import io.ashlar.ops.report.VolumeReport;
 import java.io.PrintWriter;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalTime;
 import java.util.ArrayList;
@@ -64,6 +64,7 @@ import picocli.CommandLine.Parameters;
 /** {@code ashlar snapshot}: the subcommands for snapshots, their schedules and clones. */
 @Command(
         name = "snapshot",
+        addMethodSubcommands = false,
         description =
                 "Takes, schedules, lists, clones, compares and deletes snapshots, "
                         + "and reverts volumes to them.")
@@ -81,6 +82,10 @@ final class SnapshotCommands {
         this.confirmation = confirmation;
     }
 
+    @LongRunning(
+            until =
+                    "the snapshots are durable. Before that, they may still get new writes, or fail",
+            timeout = "30s")
     @Command(
             name = "create",
             description = {
@@ -95,17 +100,13 @@ final class SnapshotCommands {
                             arity = "1..*",
                             paramLabel = "VOLUME@NAME",
                             description = "NAME must be unique among the volume's snapshots.")
-                    List<SnapshotName> names,
-            @Option(
-                            names = "--timeout",
-                            defaultValue = "30",
-                            paramLabel = "SECONDS",
-                            description =
-                                    "How long to wait for the snapshots (default: ${DEFAULT-VALUE}).")
-                    long timeout) {
+                    List<SnapshotName> names) {
+        Wait wait = session.newWait();
         session.print(
-                session.withClient(metadata ->
-                        new SnapshotCreation(metadata, Duration.ofSeconds(timeout)).run(names)));
+                session.withClient(metadata -> {
+                    SnapshotCreation creation = new SnapshotCreation(metadata, wait.timeout());
+                    return wait.enabled() ? creation.run(names) : creation.start(names);
+                }));
     }
 
     @Command(name = "list", description = "Lists the snapshots of a volume, or all.")
@@ -380,6 +381,7 @@ final class SnapshotCommands {
         session.print(new MarkReport(SnapshotMark.of(source.snapshot()).in(session.clusterId())));
     }
 
+    @LongRunning(until = "the volume is reverted", local = true)
     @Command(
             name = "revert",
             description = {

@@ -4,18 +4,22 @@ import io.ashlar.ops.cli.session.Confirmation;
 import io.ashlar.ops.cli.session.DevClusters;
 import io.ashlar.ops.cli.session.Session;
 import java.io.PrintWriter;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
+import picocli.CommandLine.Command;
 
 /**
  * Builds picocli's model for only the subcommands that the given arguments need. That shortens
- * start-up, because building the model of all subcommands takes a third of a second.
+ * start-up, because building the model of all subcommands takes a third of a second. A command with
+ * many subcommands sets {@code addMethodSubcommands = false}, and gets them here.
  */
 final class Subcommands {
     /** The global options that take a value. */
@@ -24,16 +28,17 @@ final class Subcommands {
     /** The commands that need the whole command tree. */
     private static final Set<String> NEED_ALL = Set.of("config", "completion", "train");
 
+    /** The daemons that also have subcommands. */
+    private static final Set<String> DAEMONS = Set.of("server", "metadata");
+
     /** Matches the daemon options that take a value. */
     private static final Pattern VALUED = Pattern.compile("--(?!help|version)[a-z]");
 
     private Subcommands() {}
 
-    /**
-     * Returns the subcommand that the arguments name. If that is unclear, it returns all
-     * subcommands, in the order of the help text.
-     */
-    static List<Object> neededFor(
+    /** Adds the subcommand that the arguments name, or all if that is unclear. */
+    static void addTo(
+            CommandLine ashlar,
             String[] arguments,
             Session session,
             DevClusters devClusters,
@@ -42,13 +47,7 @@ final class Subcommands {
         Map<String, Supplier<Object>> all = new LinkedHashMap<>();
         all.put("volume", () -> new VolumeCommands(session, err));
         all.put("snapshot", () -> new SnapshotCommands(session, err, Confirmation.onTerminal()));
-        all.put(
-                "backup",
-                () ->
-                        ScheduledBackupCommands.addTo(
-                                new BackupCommands(session, err, Confirmation.onTerminal()),
-                                session,
-                                err));
+        all.put("backup", () -> new BackupCommands(session, err, Confirmation.onTerminal()));
         all.put("replication", () -> new ReplicationCommands(session));
         all.put("remote", () -> new RemoteCommands(session));
         all.put("rewrite", () -> new RewriteCommands(session, err));
@@ -56,13 +55,7 @@ final class Subcommands {
         all.put("bench", () -> new BenchCommand(session, err));
         all.put("attach", () -> new AttachCommand(session));
         all.put("detach", () -> new DetachCommand(session));
-        all.put(
-                "server",
-                () ->
-                        daemon(
-                                new ServerCommand(session),
-                                arguments,
-                                new MaintenanceCommands(session)));
+        all.put("server", () -> new ServerCommand(session));
         all.put("status", () -> new StatusCommand(session));
         all.put("explain", () -> new ExplainCommand(session));
         all.put("doctor", () -> new DoctorCommand(session));
@@ -79,7 +72,7 @@ final class Subcommands {
         all.put("balance", () -> new BalanceCommand(session));
         all.put("settings", () -> new SettingsCommand(session));
         all.put("token", () -> new TokenCommands(session, err));
-        all.put("metadata", () -> daemon(new MetadataCommand(session), arguments));
+        all.put("metadata", () -> new MetadataCommand(session));
         all.put("runner", () -> new RunnerCommand(session));
         all.put("dev", () -> new DevCommand(session, devClusters, out));
         all.put("train", () -> new TrainCommand(session, err));
@@ -87,29 +80,49 @@ final class Subcommands {
         all.put("completion", () -> new CompletionCommand(session));
 
         if (List.of(arguments).equals(List.of("--version"))) {
-            return List.of();
+            return;
         }
-        return firstWord(arguments)
-                .filter(word -> !NEED_ALL.contains(word))
-                .map(all::get)
-                .map(named -> List.of(named.get()))
-                .orElseGet(() -> all.values().stream().map(Supplier::get).toList());
+        int at = skipCommon(0, arguments);
+        String word = at < arguments.length ? arguments[at] : "";
+        boolean named = all.containsKey(word) && !NEED_ALL.contains(word);
+        if (named) {
+            all.keySet().retainAll(Set.of(word));
+        }
+        boolean runsDaemon = DAEMONS.contains(word) && onlyValuesFrom(at + 1, arguments);
+        int next = skipCommon(at + 1, arguments);
+        String second = named && next < arguments.length ? arguments[next] : "";
+        all.forEach((name, factory) -> {
+            CommandLine command = new CommandLine(factory.get());
+            if (!command.getCommandSpec().isAddMethodSubcommands() && !runsDaemon) {
+                addChildren(command, second, session, err);
+            }
+            WaitOptions.addTo(command);
+            ashlar.addSubcommand(command);
+        });
     }
 
-    /**
-     * Builds a daemon's command. If the daemon itself will run, its subcommands are omitted to save
-     * start-up time.
-     */
-    private static CommandLine daemon(Object command, String[] arguments, Object... groups) {
-        CommandLine daemon = new CommandLine(command);
-        boolean runs =
-                firstWord(arguments).equals(Optional.of(daemon.getCommandName()))
-                        && onlyValuesFrom(firstWordAt(arguments) + 1, arguments);
-        if (!runs) {
-            daemon.getCommandSpec().addMethodSubcommands();
-            List.of(groups).forEach(daemon::addSubcommand);
+    /** Adds the subcommand of this name to a command, or all if it has no such subcommand. */
+    private static void addChildren(
+            CommandLine parent, String name, Session session, PrintWriter err) {
+        List<Object> children =
+                new ArrayList<>(
+                        CommandLine.getCommandMethods(parent.getCommand().getClass(), null));
+        switch (parent.getCommandName()) {
+            case "backup" -> children.addAll(ScheduledBackupCommands.all(session, err));
+            case "server" -> children.add(new MaintenanceCommands(session));
+            default -> {}
         }
-        return daemon;
+        List<Object> named =
+                children.stream()
+                        .filter(child ->
+                                declaration(child).getAnnotation(Command.class).name().equals(name))
+                        .toList();
+        (named.isEmpty() ? children : named).forEach(parent::addSubcommand);
+    }
+
+    /** Returns the method or class that has a command's annotations. */
+    static AnnotatedElement declaration(Object command) {
+        return command instanceof Method method ? method : command.getClass();
     }
 
     /**
@@ -124,15 +137,13 @@ final class Subcommands {
         return at == arguments.length && at > first;
     }
 
-    private static Optional<String> firstWord(String[] arguments) {
-        int at = firstWordAt(arguments);
-        return at < arguments.length ? Optional.of(arguments[at]) : Optional.empty();
-    }
-
-    private static int firstWordAt(String[] arguments) {
-        int at = 0;
-        while (at < arguments.length && COMMON.contains(arguments[at])) {
-            at += 2;
+    /**
+     * Returns the index of the first argument from {@code first} on that is not a global option.
+     */
+    private static int skipCommon(int first, String[] arguments) {
+        int at = first;
+        while (at < arguments.length && COMMON.contains(arguments[at].split("=", 2)[0])) {
+            at += arguments[at].contains("=") ? 1 : 2;
         }
         return at;
     }

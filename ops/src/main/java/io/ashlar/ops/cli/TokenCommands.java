@@ -20,7 +20,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code ashlar token}: the credentials of the management API. */
-@Command(name = "token", description = "Creates, lists and revokes tokens for the management API.")
+@Command(
+        name = "token",
+        addMethodSubcommands = false,
+        description = "Creates, lists and revokes tokens for the management API.")
 final class TokenCommands {
 
     private final Session session;

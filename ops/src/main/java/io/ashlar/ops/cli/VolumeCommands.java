@@ -28,6 +28,7 @@ import io.ashlar.metadata.model.VolumeVersion;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.SpaceQueries;
 import io.ashlar.ops.action.rewrite.VolumeRewrite;
+import io.ashlar.ops.action.server.MirrorMoves;
 import io.ashlar.ops.action.volume.ClientReconnect;
 import io.ashlar.ops.action.volume.CopyWarnings;
 import io.ashlar.ops.action.volume.DeletedSnapshots;
@@ -54,6 +55,7 @@ import io.ashlar.ops.cli.session.Terminal;
 import io.ashlar.ops.cli.session.Warnings;
 import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.MetadataRequests;
+import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.csi.Driver;
 import io.ashlar.ops.explain.Conditions;
 import io.ashlar.ops.report.DeletionStateReport;
@@ -75,7 +77,6 @@ import io.ashlar.ops.report.VolumeReport;
 import io.ashlar.ops.report.VolumesReport;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -88,7 +89,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code ashlar volume}: the subcommands for volumes. */
-@Command(name = "volume", description = "Creates, lists, changes and deletes volumes.")
+@Command(
+        name = "volume",
+        addMethodSubcommands = false,
+        description = "Creates, lists, changes and deletes volumes.")
 final class VolumeCommands {
 
     private final Session session;
@@ -389,6 +393,7 @@ final class VolumeCommands {
                                         .run(size.bytes(), reconnect))));
     }
 
+    @LongRunning(until = "the mirrors follow the settings and are in sync", waits = false)
     @Command(
             name = "set",
             description = {
@@ -416,10 +421,20 @@ final class VolumeCommands {
                         new VolumeLabels(client).compress(name, compression.setting.get());
                         client = metadata;
                     }
-                    return VolumeReport.of(
+                    return afterPlacement(
+                            metadata,
                             new VolumePolicyChange(MetadataRequests.over(client), name)
                                     .run(policy::of));
                 }));
+    }
+
+    private VolumeReport afterPlacement(MetadataClient metadata, VolumeView changed) {
+        Wait wait = session.newWait();
+        return VolumeReport.of(
+                wait.enabled()
+                        ? new MirrorMoves(MetadataRequests.over(metadata))
+                                .awaitPolicy(changed.volume().name(), wait)
+                        : changed);
     }
 
     @Command(
@@ -466,6 +481,7 @@ final class VolumeCommands {
         session.print(new LabelsReport(name, view.volume().labels()));
     }
 
+    @LongRunning(until = "the clone is independent")
     @Command(
             name = "flatten",
             description = {
@@ -473,28 +489,16 @@ final class VolumeCommands {
                         + "with its parent snapshot.",
                 "Clients are not disrupted. The copy continues if this command is " + "interrupted."
             })
-    void flatten(
-            @Parameters(paramLabel = "NAME") String name,
-            @Option(names = "--no-wait", description = "Starts the copy and returns.")
-                    boolean noWait,
-            @Option(
-                            names = "--timeout",
-                            paramLabel = "SECONDS",
-                            description = "How long to wait for the copy (default: no limit).")
-                    Optional<Long> timeout) {
-        if (timeout.isPresent() && (noWait || timeout.get() < 0)) {
-            throw new StorageException(
-                    ErrorCode.INVALID, "--timeout must not be negative or used with --no-wait");
-        }
+    void flatten(@Parameters(paramLabel = "NAME") String name) {
+        Wait wait = session.newWait();
         VolumeView view =
                 session.withClient(metadata -> {
                     VolumeFlatten flatten =
                             new VolumeFlatten(MetadataRequests.over(metadata), name);
-                    return noWait
-                            ? flatten.start()
-                            : flatten.run(
-                                    timeout.map(Duration::ofSeconds),
-                                    CopyProgress.of(session, progress));
+                    return wait.enabled()
+                            ? flatten.run(
+                                    Optional.of(wait.timeout()), CopyProgress.of(session, progress))
+                            : flatten.start();
                 });
         session.print(FlattenReport.of(view));
     }
@@ -617,6 +621,7 @@ final class VolumeCommands {
                                 .revoke(node, Driver::nodeId)));
     }
 
+    @LongRunning(until = "the image is written", local = true)
     @Command(
             name = "import",
             description = {
@@ -648,6 +653,7 @@ final class VolumeCommands {
         warnings.succeeded();
     }
 
+    @LongRunning(until = "the image is written", local = true)
     @Command(name = "export", description = "Writes a volume to a disk image.")
     void exportImage(
             @Parameters(paramLabel = "NAME") String name,

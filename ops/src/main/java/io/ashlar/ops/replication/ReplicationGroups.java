@@ -15,11 +15,14 @@ import io.ashlar.metadata.model.replication.PointMarks;
 import io.ashlar.metadata.model.replication.ReplicationPoint;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.model.replication.ReplicationView;
+import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.MetadataRequests;
+import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.report.ReplicationReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -31,6 +34,16 @@ public final class ReplicationGroups {
     public record Found(ReplicationView view, ClusterId cluster, long nowMillis) {
         public ReplicationRow row() {
             return view.row();
+        }
+
+        /** Whether this replica is in order, and its newest point came from the primary. */
+        public boolean hasCaughtUp() {
+            return report().state().equals("ok")
+                    && row().state().transfer().isEmpty()
+                    && row().state()
+                            .newest()
+                            .filter(point -> point.kind() != ReplicationPoint.Kind.DIVERGED)
+                            .isPresent();
         }
 
         public ReplicationReport report() {
@@ -70,6 +83,19 @@ public final class ReplicationGroups {
 
     public Found get(String name) {
         return find(name).orElseThrow(() -> notFound(name));
+    }
+
+    /**
+     * Polls until a group meets a condition. Failed transfers are retried, so they do not end it.
+     */
+    public Found await(String name, Predicate<Found> condition, Wait wait) {
+        while (true) {
+            Found group = Answers.retryWhileUnavailable(() -> get(name));
+            if (condition.test(group)) {
+                return group;
+            }
+            wait.pause("the transfer of group '" + name + "'");
+        }
     }
 
     static StorageException notFound(String name) {

@@ -13,16 +13,15 @@ import io.ashlar.metadata.model.replication.RoleChange;
 import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.CoordinatorRefresh;
+import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.report.ReplicationReport;
 import io.ashlar.ops.report.Warning;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /** Changes the role of a replication group, and waits until the change has taken effect. */
 public final class RoleChanges {
-    private static final Duration POLL = Duration.ofMillis(200);
 
     private final ClusterAccess cluster;
     private final ReplicationGroups groups;
@@ -74,8 +73,12 @@ public final class RoleChanges {
 
     /** Returns when clients can attach the volumes. */
     public ReplicationReport promote(boolean force, Duration timeout) {
-        long startNanos = System.nanoTime();
-        return awaitPromotion(beginPromotion(force), startNanos, timeout);
+        return promote(force, new Wait(true, timeout));
+    }
+
+    /** Without a wait, the reported role may still be "promoting". */
+    public ReplicationReport promote(boolean force, Wait wait) {
+        return awaitPromotion(beginPromotion(force), wait);
     }
 
     /** A requested promotion, with what the replica lacked before it. */
@@ -89,11 +92,13 @@ public final class RoleChanges {
         return new Begun(!before.state().role().offers(), empty);
     }
 
-    ReplicationReport awaitPromotion(Begun begun, long startNanos, Duration timeout) {
+    ReplicationReport awaitPromotion(Begun begun, Wait wait) {
         ReplicationGroups.Found group = Answers.retryWhileUnavailable(() -> groups.get(name));
         while (group.row().state().role() == GroupRole.PROMOTING) {
-            if (Duration.ofNanos(System.nanoTime() - startNanos).compareTo(timeout) > 0
-                    || Thread.currentThread().isInterrupted()) {
+            if (!wait.enabled()) {
+                return group.report().with(begun.emptyVolumes);
+            }
+            if (!wait.tryPause() || Thread.currentThread().isInterrupted()) {
                 String failure = group.row().status().failure();
                 throw new StorageException(
                         ErrorCode.UNAVAILABLE,
@@ -104,7 +109,6 @@ public final class RoleChanges {
                                                 ? "it needs a runner, and time to copy"
                                                 : failure));
             }
-            LockSupport.parkNanos(POLL.toNanos());
             group = Answers.retryWhileUnavailable(() -> groups.get(name));
         }
         if (group.row().state().role() != GroupRole.PRIMARY) {

@@ -5,8 +5,8 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.model.replication.ReplicationView;
 import io.ashlar.ops.action.ClusterAccess;
+import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.report.ReplicationReport;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -95,8 +95,7 @@ public final class SiteRoles {
     }
 
     /** Requests all promotions before it waits for any, so that they run at the same time. */
-    public Outcome promote(boolean force, Duration timeout) {
-        long startNanos = System.nanoTime();
+    public Outcome promote(boolean force, Wait wait) {
         List<String> failures = new ArrayList<>();
         Map<String, RoleChanges.Begun> begun = new TreeMap<>();
         rows.forEach(row ->
@@ -109,8 +108,7 @@ public final class SiteRoles {
                 attempt(
                         name,
                         failures,
-                        group ->
-                                reports.add(group.awaitPromotion(promotion, startNanos, timeout))));
+                        group -> reports.add(group.awaitPromotion(promotion, wait))));
         return new Outcome(new ReplicationReport.Listing(reports), failures);
     }
 

@@ -76,7 +76,7 @@ class PlatformCommandsTest {
     void anOperatorCancelsAJob() {
         run(0, "snapshot clone db@s copy");
         JsonNode job = api.admin.send("POST /v1/volumes/copy/flatten").expect(202);
-        run(0, "job cancel " + job.get("id").asText());
+        assertTrue(run(0, "job cancel --wait " + job.get("id").asText()).contains("cancelled"));
         api.admin.await(job);
         assertTrue(run(0, "job list").contains("cancelled"));
     }

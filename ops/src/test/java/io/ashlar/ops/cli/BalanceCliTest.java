@@ -24,6 +24,7 @@ import io.ashlar.metadata.model.UnreadableRange;
 import io.ashlar.ops.action.server.MirrorMoves;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cluster.MetadataRequests;
+import io.ashlar.ops.cluster.Wait;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -149,13 +150,17 @@ class BalanceCliTest {
                                 rebuilt.server(),
                                 rebuilt.device()));
         MirrorMoves moves = new MirrorMoves(requests);
-        moves.awaitMoved("db", new MirrorMoves.Started(lost, List.of(rebuilt.device())));
+        moves.awaitMoved(
+                "db", new MirrorMoves.Started(lost, List.of(rebuilt.device())), Wait.unlimited());
 
         MirrorMoves.Started toB =
                 new MirrorMoves.Started(lost, List.of(new DeviceId(new UUID(4, 1))));
         assertEquals(
                 ErrorCode.CONFLICT,
-                assertThrows(StorageException.class, () -> moves.awaitMoved("db", toB)).code());
+                assertThrows(
+                                StorageException.class,
+                                () -> moves.awaitMoved("db", toB, Wait.unlimited()))
+                        .code());
     }
 
     @Test

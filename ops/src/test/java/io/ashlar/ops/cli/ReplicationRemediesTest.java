@@ -82,6 +82,25 @@ class ReplicationRemediesTest extends Remedies {
         assertContains(ashlar(1, "replication promote shop --force"), "--accept-loss");
     }
 
+    @Test
+    void commandsWaitForTheOtherClusterOnRequest() {
+        create("log", 3);
+        assertContains(
+                ashlar(1, "replication create logs log --remote dr --timeout 0"), "not finished");
+        create("mail", 3);
+        assertContains(ashlar(1, "replication add shop mail --timeout 0"), "not finished");
+        hear(GroupRole.PRIMARY);
+        assertContains(ashlar(1, "replication rejoin shop --timeout 0"), "not finished");
+    }
+
+    @Test
+    void aPromotionContinuesWithoutItsCommand() {
+        becomeReplica();
+        hear(GroupRole.DEMOTED);
+        assertContains(ashlar("replication promote shop --no-wait"), "promoting");
+        assertContains(ashlar(1, "replication promote shop --timeout 0s"), "continues");
+    }
+
     private void becomeReplica() {
         connect();
         hear(GroupRole.PRIMARY);

@@ -39,6 +39,14 @@ class SubcommandsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"volume, list", "backup, run", "server, maintenance"})
+    void buildsOnlyTheNamedSubcommand(String parent, String name) {
+        CommandLine built =
+                Objects.requireNonNull(made("--tls=t", parent, "-o", "json", name).get(parent));
+        assertEquals(Set.of(name), built.getSubcommands().keySet());
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"--help", "volum", "--tls", "@file"})
     void helpAndUsageErrorsBuildAllCommands(String word) {
         assertEquals(known(), known(word));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +30,7 @@ class DeviceExportIT {
             cluster.ashlar("volume", "create", "files", "--size", "64MiB", "--mirrors", "2");
             Program.run(LIMIT, "nbdcopy", "--flush", image, cluster.uri("server-1", "files"));
             String device = cluster.device("server-1").toString();
-            String refusal = cluster.ashlarFails("device", "verify", device);
+            String refusal = cluster.launcherFails("device", "verify", device, "--no-wait");
             assertTrue(refusal.contains("open in another process"), refusal);
             cluster.awaitInSync("files", LIMIT);
             List.of("server-1", "server-2").forEach(cluster::kill);
@@ -55,6 +56,20 @@ class DeviceExportIT {
                 assertEquals(64 * MIB, done.get("size").asLong());
                 assertEquals(-1, Files.mismatch(Path.of(image), Path.of(copy)));
             }
+            assertEquals(-1, Files.mismatch(Path.of(image), exportInBackground(device, scratch)));
         }
+    }
+
+    private static Path exportInBackground(String device, Path scratch) throws IOException {
+        Path copy = scratch.resolve("background");
+        String line =
+                "env TMPDIR=%s bin/ashlar device export %s --volume files --to %s --no-wait -o json"
+                        .formatted(scratch, device, copy);
+        JsonNode started = LocalCluster.json(Program.run(LIMIT, line.split(" ")));
+        Path code = Path.of(started.get("directory").asText(), "exit-code");
+        Await.until("the export ends", LIMIT, () -> code, Files::exists);
+        assertEquals("0\n", Files.readString(code));
+        assertTrue(Files.readString(code.resolveSibling("output")).contains(copy.toString()));
+        return copy;
     }
 }

@@ -2,7 +2,6 @@ package io.ashlar.ops.action.schedule;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.time.Backoff;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
@@ -13,10 +12,10 @@ import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
 import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.MetadataRequests;
+import io.ashlar.ops.cluster.Wait;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 
 /** Requests restore drills of backup schedules, and waits for their results. */
 public final class DrillRequests {
@@ -35,14 +34,14 @@ public final class DrillRequests {
      * @param wait whether to wait until a drill that started after this call has ended, and to
      *     throw if it has failed
      */
-    public void run(List<JobRow> jobs, boolean wait) {
-        if (wait && schedules(jobs.getFirst()).runners().isEmpty()) {
+    public void run(List<JobRow> jobs, Wait wait) {
+        if (wait.enabled() && !jobs.isEmpty() && schedules(jobs.getFirst()).runners().isEmpty()) {
             throw new StorageException(
                     ErrorCode.UNAVAILABLE, "no runner is alive: start 'ashlar runner'");
         }
         List<Long> epochs = jobs.stream().map(this::request).toList();
-        for (int i = 0; wait && i < jobs.size(); i++) {
-            await(jobs.get(i), epochs.get(i));
+        for (int i = 0; wait.enabled() && i < jobs.size(); i++) {
+            await(jobs.get(i), epochs.get(i), wait);
         }
     }
 
@@ -58,8 +57,7 @@ public final class DrillRequests {
         return epoch;
     }
 
-    private void await(JobRow job, long after) {
-        Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2));
+    private void await(JobRow job, long after, Wait wait) {
         long waitingSince = 0;
         while (true) {
             DrillRow row =
@@ -87,7 +85,7 @@ public final class DrillRequests {
                 requireBusyRunner(job);
                 waitingSince = now.nowMillis();
             }
-            LockSupport.parkNanos(backoff.next().toNanos());
+            wait.pause("the restore drill from " + job.task().store());
         }
     }
 

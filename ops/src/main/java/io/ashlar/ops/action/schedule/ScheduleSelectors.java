@@ -22,6 +22,7 @@ import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.volume.VolumeLabels;
 import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.MetadataRequests;
+import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.DrillsReport;
 import io.ashlar.ops.report.Report;
@@ -254,20 +255,14 @@ public final class ScheduleSelectors {
      * @param store limits the schedules to one store
      */
     public DrillsReport<ScheduledBackupsReport> run(
-            Map<String, String> labels, Optional<String> store, boolean wait) {
-        return onSchedules(
-                labels,
-                store,
-                jobs -> new ScheduledBackups(metadata).run(jobs, wait && !jobs.isEmpty()));
+            Map<String, String> labels, Optional<String> store, Wait wait) {
+        return onSchedules(labels, store, jobs -> new ScheduledBackups(metadata).run(jobs, wait));
     }
 
     /** Like {@link #run}, but requests restore drills. */
     public DrillsReport<ScheduledBackupsReport> drill(
-            Map<String, String> labels, Optional<String> store, boolean wait) {
-        return onSchedules(
-                labels,
-                store,
-                jobs -> new ScheduledBackups(metadata).drill(jobs, wait && !jobs.isEmpty()));
+            Map<String, String> labels, Optional<String> store, Wait wait) {
+        return onSchedules(labels, store, jobs -> new ScheduledBackups(metadata).drill(jobs, wait));
     }
 
     private DrillsReport<ScheduledBackupsReport> onSchedules(

@@ -16,6 +16,7 @@ import io.ashlar.metadata.model.JobState;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.MetadataRequests;
+import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.DrillsReport;
 import io.ashlar.ops.report.ScheduledBackupsReport;
@@ -110,13 +111,13 @@ public final class ScheduledBackups {
      * @param wait whether to wait until the runs have ended, and to throw if any of them failed
      */
     public DrillsReport<ScheduledBackupsReport> run(
-            List<String> volumes, Optional<String> store, boolean wait) {
+            List<String> volumes, Optional<String> store, Wait wait) {
         return run(find(volumes, store, false), wait);
     }
 
     /** Requests a run of each of these schedules. */
-    public DrillsReport<ScheduledBackupsReport> run(List<JobRow> jobs, boolean wait) {
-        if (wait && jobs(List.of()).runners().isEmpty()) {
+    public DrillsReport<ScheduledBackupsReport> run(List<JobRow> jobs, Wait wait) {
+        if (wait.enabled() && !jobs.isEmpty() && jobs(List.of()).runners().isEmpty()) {
             throw new StorageException(
                     ErrorCode.UNAVAILABLE,
                     "no runner is alive: start 'ashlar runner', or use 'ashlar backup create'");
@@ -126,8 +127,8 @@ public final class ScheduledBackups {
                     metadata.submit(new Command.RequestJob(job.id(), job.state().epoch())),
                     Answer.Done.class);
         }
-        if (wait) {
-            jobs.forEach(this::await);
+        if (wait.enabled()) {
+            jobs.forEach(job -> await(job, wait));
         }
         return report(jobs);
     }
@@ -138,19 +139,18 @@ public final class ScheduledBackups {
      * @param wait whether to wait until the drills have ended, and to throw if any of them failed
      */
     public DrillsReport<ScheduledBackupsReport> drill(
-            List<String> volumes, Optional<String> store, boolean wait) {
+            List<String> volumes, Optional<String> store, Wait wait) {
         return drill(find(volumes, store, false), wait);
     }
 
     /** Requests a restore drill of each of these schedules. */
-    DrillsReport<ScheduledBackupsReport> drill(List<JobRow> jobs, boolean wait) {
+    DrillsReport<ScheduledBackupsReport> drill(List<JobRow> jobs, Wait wait) {
         new DrillRequests(metadata).run(jobs, wait);
         return report(jobs);
     }
 
     /** Waits for the end of a run that started after {@code seen} was read. */
-    private void await(JobRow seen) {
-        Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2));
+    private void await(JobRow seen, Wait wait) {
         while (true) {
             Answer.Jobs now = Answers.retryWhileUnavailable(() -> jobs(seen.volumes()));
             JobState state =
@@ -182,7 +182,7 @@ public final class ScheduledBackups {
                         ErrorCode.UNAVAILABLE,
                         "no runner is alive any more; the backup runs when one is started");
             }
-            LockSupport.parkNanos(backoff.next().toNanos());
+            wait.pause("the backup to " + seen.task().store());
         }
     }
 

@@ -10,21 +10,24 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MirrorMove;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.volume.BlockedCopies;
 import io.ashlar.ops.action.volume.VolumeLookup;
 import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.MetadataRequests;
-import io.ashlar.ops.cluster.Polling;
+import io.ashlar.ops.cluster.Wait;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Moves a volume's mirrors to other devices, drains devices, and waits for either to finish. */
 public final class MirrorMoves {
@@ -84,16 +87,15 @@ public final class MirrorMoves {
     }
 
     /** Waits until these mirrors have moved. Throws if a move was cancelled or cannot finish. */
-    public void awaitMoved(String volume, Started started) {
+    public void awaitMoved(String volume, Started started, Wait wait) {
         Set<MirrorId> awaited =
                 started.sources().stream().map(LocationRow::mirror).collect(Collectors.toSet());
-        Polling polling = new Polling();
         VolumeView view = read(volume);
         while (view.extents().stream()
                 .flatMap(row -> row.move().stream())
                 .anyMatch(move -> awaited.contains(move.from()))) {
             BlockedCopies.read(metadata).checkResyncs(at -> awaited.contains(at.mirror()));
-            polling.pause();
+            wait.pause("the move of volume '" + volume + "'");
             view = read(volume);
         }
         long cancelled = cancelled(view, started);
@@ -103,6 +105,40 @@ public final class MirrorMoves {
                     "%d of %d moves were cancelled, because their target failed, filled up or was drained: see 'ashlar events'"
                             .formatted(cancelled, awaited.size()));
         }
+    }
+
+    /**
+     * Waits until a volume has exactly the mirrors that its policy requires, all in sync. Throws if
+     * a copy cannot finish.
+     */
+    public VolumeView awaitPolicy(String volume, Wait wait) {
+        while (true) {
+            VolumeView view = read(volume);
+            Answer.Servers servers = serversWithProblems();
+            if (view.extents().stream().allMatch(extent -> followsPolicy(view, extent, servers))) {
+                return view;
+            }
+            new BlockedCopies(metadata, servers).checkVolume(view);
+            wait.pause("the placement of volume '" + volume + "'");
+        }
+    }
+
+    private static boolean followsPolicy(
+            VolumeView view, ExtentRow extent, Answer.Servers servers) {
+        VolumePolicy policy = view.volume().policy();
+        List<DeviceId> inSync =
+                extent.current().stream().map(mirror -> location(view, mirror).device()).toList();
+        long suitable =
+                servers.devices().stream()
+                        .filter(device -> inSync.contains(device.id()))
+                        .filter(device ->
+                                policy.deviceClass().isEmpty()
+                                        || policy.deviceClass().equals(device.deviceClass()))
+                        .map(device -> Objects.requireNonNull(view.servers().get(device.server())))
+                        .map(server -> policy.strictZones() ? server.zone() : server.id().name())
+                        .distinct()
+                        .count();
+        return suitable == policy.mirrors() && extent.mirrors().size() == policy.mirrors();
     }
 
     private VolumeView read(String volume) {
@@ -144,8 +180,7 @@ public final class MirrorMoves {
      * Waits until a draining device has no mirrors. Throws if the drain is undone or cannot
      * complete.
      */
-    public void awaitDrained(DeviceId device) {
-        Polling polling = new Polling();
+    public void awaitDrained(DeviceId device, Wait wait) {
         while (true) {
             Answer.Servers servers = Answers.retryWhileUnavailable(this::servers);
             int at = servers.devices().stream().map(DeviceRow::id).toList().indexOf(device);
@@ -171,8 +206,39 @@ public final class MirrorMoves {
                 }
             }
             BlockedCopies.read(metadata).checkResyncs(mirror -> mirror.device().equals(device));
-            polling.pause();
+            wait.pause("the drain of device " + name);
         }
+    }
+
+    /** Like {@link #awaitDrained(DeviceId, Wait)}, for all devices of a server. */
+    public void awaitDrained(ServerId server, Wait wait) {
+        while (true) {
+            Answer.Servers servers = serversWithProblems();
+            if (IntStream.range(0, servers.devices().size())
+                    .filter(at -> servers.devices().get(at).server().equals(server))
+                    .allMatch(at -> servers.usage().get(at).mirrors() == 0)) {
+                return;
+            }
+            if (servers.servers().stream()
+                    .noneMatch(row -> row.id().equals(server) && row.draining())) {
+                throw new StorageException(
+                        ErrorCode.CONFLICT, "server '" + server + "' is no longer being drained");
+            }
+            for (Problem problem : servers.problems()) {
+                if (problem.kind().equals(Problem.STUCK)
+                        && problem.subject().equals(server.name())) {
+                    throw new StorageException(ErrorCode.UNPLACEABLE, problem.message());
+                }
+            }
+            new BlockedCopies(metadata, servers)
+                    .checkResyncs(mirror -> mirror.server().equals(server));
+            wait.pause("the drain of server '" + server + "'");
+        }
+    }
+
+    private Answer.Servers serversWithProblems() {
+        return Answers.retryWhileUnavailable(
+                () -> metadata.ask(new Query.ListServers(true), Answer.Servers.class));
     }
 
     private Answer.Servers servers() {

@@ -81,8 +81,7 @@ public final class ServerMaintenance {
      * @param peers the states of the metadata peers; empty if they are unknown
      */
     public MaintenanceReport enter(Duration duration, Check check, List<PeerState> peers) {
-        List<Warning> warnings = checkMetadataPeers(status().server(), check, peers);
-        submit(new Command.EnterMaintenance(server, duration, check));
+        List<Warning> warnings = enterWithoutWaiting(duration, check, peers);
         Answer.MaintenanceStatus status =
                 await(now ->
                         !now.server().inMaintenance()
@@ -106,6 +105,14 @@ public final class ServerMaintenance {
         return MaintenanceReport.of(
                 status,
                 Stream.concat(warnings.stream(), unknownPaths(status.server()).stream()).toList());
+    }
+
+    /** Enters maintenance mode, and returns the warnings. The server must not be stopped yet. */
+    public List<Warning> enterWithoutWaiting(
+            Duration duration, Check check, List<PeerState> peers) {
+        List<Warning> warnings = checkMetadataPeers(status().server(), check, peers);
+        submit(new Command.EnterMaintenance(server, duration, check));
+        return warnings;
     }
 
     /** An earlier version reports no paths, and its upgrade must be possible nevertheless. */

@@ -15,6 +15,7 @@ import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.cluster.Answers;
+import io.ashlar.ops.cluster.Polling;
 import io.ashlar.ops.report.EventsReport;
 import io.ashlar.ops.report.SnapshotsReport;
 import java.time.Duration;
@@ -47,13 +48,12 @@ public final class SnapshotCreation {
     private static final int RECENT_EVENTS = 50;
 
     private final MetadataClient metadata;
-    private final long deadline;
+    private final Polling polling = new Polling();
     private final Duration timeout;
 
     public SnapshotCreation(MetadataClient metadata, Duration timeout) {
         this.metadata = metadata;
         this.timeout = timeout;
-        this.deadline = System.nanoTime() + timeout.toNanos();
     }
 
     /** A coordinator has aborted the snapshots. */
@@ -61,6 +61,13 @@ public final class SnapshotCreation {
         AbortedException(String message) {
             super(message);
         }
+    }
+
+    /**
+     * Requests the snapshots, and reports them as planned. An aborted group is not requested again.
+     */
+    public SnapshotsReport start(List<SnapshotName> names) {
+        return report(names, plan(names));
     }
 
     public SnapshotsReport run(List<SnapshotName> names) {
@@ -131,18 +138,24 @@ public final class SnapshotCreation {
     /** Sleeps, and returns false if the deadline has passed. */
     private boolean pause(Duration interval) {
         LockSupport.parkNanos(interval.toNanos());
-        return System.nanoTime() - deadline < 0;
+        return !polling.exceeds(timeout);
     }
 
     private SnapshotsReport awaitTaken(List<SnapshotName> names, List<SnapshotRow> planned)
             throws AbortedException {
-        Map<VolumeId, String> volumes = new HashMap<>();
         List<SnapshotRow> taken = new ArrayList<>();
         for (int i = 0; i < planned.size(); i++) {
-            volumes.put(planned.get(i).volume(), names.get(i).volume());
             taken.add(awaitTaken(names, names.get(i), planned.get(i)));
         }
-        return SnapshotsReport.of(volumes, taken, Instant.now());
+        return report(names, taken);
+    }
+
+    private static SnapshotsReport report(List<SnapshotName> names, List<SnapshotRow> rows) {
+        Map<VolumeId, String> volumes = new HashMap<>();
+        for (int i = 0; i < rows.size(); i++) {
+            volumes.put(rows.get(i).volume(), names.get(i).volume());
+        }
+        return SnapshotsReport.of(volumes, rows, Instant.now());
     }
 
     private SnapshotRow awaitTaken(List<SnapshotName> names, SnapshotName name, SnapshotRow planned)

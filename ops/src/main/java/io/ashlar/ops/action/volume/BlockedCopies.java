@@ -28,7 +28,7 @@ public final class BlockedCopies {
     private final List<Problem> stalled;
 
     /** Takes the ranges from a list of servers that includes their reports. */
-    BlockedCopies(MetadataRequests metadata, Answer.Servers servers) {
+    public BlockedCopies(MetadataRequests metadata, Answer.Servers servers) {
         this.metadata = metadata;
         this.stalled =
                 servers.problems().stream()
@@ -75,7 +75,7 @@ public final class BlockedCopies {
      * Throws {@code CORRUPT} if any copy of this volume is blocked, and {@code UNAVAILABLE} if one
      * has stalled.
      */
-    void checkVolume(VolumeView view) {
+    public void checkVolume(VolumeView view) {
         for (Problem problem : stalled) {
             if (problem.subject().equals(VolumeReference.of(view))) {
                 throw new StorageException(ErrorCode.UNAVAILABLE, problem.message());

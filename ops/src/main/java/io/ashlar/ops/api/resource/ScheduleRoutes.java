@@ -27,6 +27,7 @@ import io.ashlar.ops.api.route.Located;
 import io.ashlar.ops.api.route.Page;
 import io.ashlar.ops.api.route.Paging;
 import io.ashlar.ops.api.route.Route;
+import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.report.DrillsReport;
 import io.ashlar.ops.report.ScheduledBackupsReport;
 import io.ashlar.ops.report.SchedulesReport;
@@ -370,11 +371,16 @@ final class ScheduleRoutes {
     }
 
     private Job run(Call call) {
-        return start(call, (cluster, row) -> new ScheduledBackups(cluster).run(List.of(row), true));
+        return start(
+                call,
+                (cluster, row) ->
+                        new ScheduledBackups(cluster).run(List.of(row), Wait.unlimited()));
     }
 
     private Job drill(Call call) {
-        return start(call, (cluster, row) -> new DrillRequests(cluster).run(List.of(row), true));
+        return start(
+                call,
+                (cluster, row) -> new DrillRequests(cluster).run(List.of(row), Wait.unlimited()));
     }
 
     private void unscheduleBackups(Call call) {

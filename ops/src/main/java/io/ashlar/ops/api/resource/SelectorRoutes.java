@@ -18,6 +18,7 @@ import io.ashlar.ops.api.route.Located;
 import io.ashlar.ops.api.route.Page;
 import io.ashlar.ops.api.route.Paging;
 import io.ashlar.ops.api.route.Route;
+import io.ashlar.ops.cluster.Wait;
 import java.time.LocalTime;
 import java.util.List;
 import java.util.Map;
@@ -319,7 +320,7 @@ final class SelectorRoutes {
                 "",
                 job -> {
                     ScheduleSelectors.ofBackups(job.cluster())
-                            .run(row.labels(), Optional.of(store), true);
+                            .run(row.labels(), Optional.of(store), Wait.unlimited());
                     return JobResult.NONE;
                 });
     }

@@ -19,6 +19,7 @@ import io.ashlar.dataplane.store.log.BadBlock;
 import io.ashlar.dataplane.store.log.DeviceInspector;
 import io.ashlar.dataplane.store.log.DeviceReport;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.ops.cli.session.BackgroundCommand;
 import io.ashlar.ops.report.DeviceExportReport;
 import io.ashlar.ops.report.DeviceExportReport.Range;
 import io.ashlar.ops.report.ExportReport;
@@ -218,6 +219,7 @@ public final class MirrorExport {
         List<BadBlock> bad = new ArrayList<>();
         List<BlockCipher> ciphers = parts.stream().map(part -> part.cipher(keys)).toList();
         try (FileChannel out = FileChannel.open(image, add ? CREATE : CREATE_NEW, SPARSE, WRITE)) {
+            BackgroundCommand.workBegins();
             for (int i = 0; i < parts.size(); i++) {
                 Part part = parts.get(i);
                 long first = part.volumeOffset >>> Blocks.SHIFT;

@@ -23,6 +23,7 @@ public final class CopyProgress implements Progress {
     private final long startNanos;
     private long shownNanos;
     private boolean lineOpen;
+    private boolean begun;
     private boolean complete;
 
     CopyProgress(PrintWriter err, boolean terminal, LongSupplier nanoTime) {
@@ -49,6 +50,10 @@ public final class CopyProgress implements Progress {
 
     @Override
     public void show(double fraction, long bytes) {
+        if (!begun) {
+            begun = true;
+            BackgroundCommand.workBegins();
+        }
         long now = nanoTime.getAsLong();
         Duration interval = terminal ? REDRAW_INTERVAL : LINE_INTERVAL;
         if (complete || (fraction < 1 && now - shownNanos <= interval.toNanos())) {

@@ -9,10 +9,12 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.raft.MetadataGroup;
 import io.ashlar.metadata.raft.PeerSurvey;
 import io.ashlar.ops.action.ClusterAccess;
+import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.report.Json;
 import io.ashlar.ops.report.Report;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +51,7 @@ public final class Session implements ClusterAccess {
     private Supplier<Optional<String>> fallback = Optional::empty;
     private Optional<Path> tls = Optional.empty();
     private OutputFormat format = OutputFormat.TEXT;
+    private Supplier<Wait> waits = Wait::unlimited;
 
     /**
      * Creates a session with text output and no metadata group yet.
@@ -101,6 +104,16 @@ public final class Session implements ClusterAccess {
     /** Returns the TLS directory without validating its files. */
     public Optional<Path> tlsDirectory() {
         return tls;
+    }
+
+    /** Sets whether and how long the command waits for its operation. */
+    public void waitFor(boolean enabled, Duration timeout) {
+        waits = () -> new Wait(enabled, timeout);
+    }
+
+    /** Returns the wait that the user has chosen. Its time counts from now. */
+    public Wait newWait() {
+        return waits.get();
     }
 
     public void format(OutputFormat chosen) {

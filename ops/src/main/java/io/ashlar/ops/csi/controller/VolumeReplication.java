@@ -221,13 +221,7 @@ public final class VolumeReplication {
                                                             && row.status().syncedMillis()
                                                                     > point.atMillis())
                                             .isPresent();
-                    case REPLICA ->
-                            group(volume).report().state().equals("ok")
-                                    && state.transfer().isEmpty()
-                                    && state.newest()
-                                            .filter(point ->
-                                                    point.kind() != ReplicationPoint.Kind.DIVERGED)
-                                            .isPresent();
+                    case REPLICA -> group(volume).hasCaughtUp();
                 });
     }
 
