@@ -78,6 +78,7 @@ final class Subcommands {
         all.put("train", () -> new TrainCommand(session, err));
         all.put("config", () -> new ConfigCommands(session));
         all.put("completion", () -> new CompletionCommand(session));
+        all.put("names", () -> new NamesCommand(session));
 
         if (List.of(arguments).equals(List.of("--version"))) {
             return;

@@ -100,7 +100,7 @@ class CatalogCommandsTest {
             device verify, balance, token list, metadata add, metadata check, metadata export,
             metadata import, metadata override, metadata readdress, metadata rebuild,
             metadata remove, metadata transfer, config check, config example,
-            config init, completion, remote list, replication list, replication show
+            config init, completion, names, remote list, replication list, replication show
             """;
 
     private static Stream<String> leaves(CommandLine command) {

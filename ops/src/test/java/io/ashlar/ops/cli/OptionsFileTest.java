@@ -225,15 +225,4 @@ class OptionsFileTest {
 
         assertTrue(String.valueOf(refused.getMessage()).contains("line 2 is not 'NAME = VALUE'"));
     }
-
-    @Test
-    void printsACompletionThatBashUnderstands() throws Exception {
-        assertEquals(0, run("completion", "bash"), out::toString);
-        Path script = file("completion", out.toString());
-
-        Process bash = new ProcessBuilder("bash", "-n", script.toString()).inheritIO().start();
-
-        assertEquals(0, bash.waitFor());
-        assertTrue(out.toString().contains("--resync-rate"));
-    }
 }

@@ -27,7 +27,7 @@ class CopyOperationTest {
                     "device (adopt|describe|export|grow|inspect|remove|replace|undrain|verify)",
                     "(remote|hold|job|token|metadata|config) .*",
                     "bench|attach|detach|status|explain|doctor|resume|events|top|df|balance",
-                    "console|dev|completion|help|train");
+                    "console|dev|completion|names|help|train");
 
     /** The commands whose copies are those of a tested command: transfers, moves and restores. */
     private static final List<String> SAME_COPIES =

@@ -1,0 +1,95 @@
+package io.ashlar.ops.cli;
+
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.VolumePages;
+import io.ashlar.metadata.api.VolumeSelection;
+import io.ashlar.metadata.model.RecoverableVolume;
+import io.ashlar.ops.action.volume.RecoverableVolumes;
+import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.cluster.Answers;
+import io.ashlar.ops.cluster.MetadataRequests;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * {@code ashlar names}: prints nothing if the cluster fails or is slow, because a user is typing.
+ */
+@Command(name = "names", hidden = true, description = "Lists names for the completion script.")
+final class NamesCommand implements Runnable {
+    private final Session session;
+
+    @Parameters(paramLabel = "KIND")
+    private NameKind kind = NameKind.VOLUME;
+
+    @Option(names = "--prefix", paramLabel = "TEXT", description = "The beginning of the names.")
+    private String prefix = "";
+
+    @Option(names = "--timeout", paramLabel = "DURATION", description = "The time for the answer.")
+    private Duration timeout = Duration.ofSeconds(2);
+
+    NamesCommand(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public void run() {
+        CompletableFuture<List<String>> names = new CompletableFuture<>();
+        Thread.ofPlatform()
+                .daemon()
+                .uncaughtExceptionHandler((_, _) -> names.complete(List.of()))
+                .start(() ->
+                        session.withClient(metadata -> names.complete(find(metadata).toList())));
+        names.completeOnTimeout(List.of(), timeout.toSeconds(), TimeUnit.SECONDS).join().stream()
+                .filter(name -> name.startsWith(prefix))
+                .forEach(session::show);
+    }
+
+    private Stream<String> find(MetadataClient client) {
+        MetadataRequests metadata = MetadataRequests.over(client);
+        VolumePages pages = Answers.volumePages(client);
+        boolean hasVolume = prefix.contains("@");
+        return switch (kind) {
+            case VOLUME -> volumes(pages, "");
+            case DELETED_VOLUME ->
+                    new RecoverableVolumes(metadata)
+                            .list(prefix).stream().map(RecoverableVolume::reference);
+            case SNAPSHOT -> hasVolume ? snapshots(metadata) : volumes(pages.withRetained(), "@");
+            case SERVER -> servers(metadata);
+            case VOLUME_OR_SNAPSHOT -> hasVolume ? snapshots(metadata) : volumes(pages, "");
+            case VOLUME_OR_SERVER -> Stream.concat(volumes(pages, ""), servers(metadata));
+        };
+    }
+
+    /**
+     * Reads one page. If there are more, it adds the prefix itself, or the shell would insert what
+     * only the names of this page have in common.
+     */
+    private Stream<String> volumes(VolumePages pages, String suffix) {
+        Answer.Volumes page =
+                pages.all(
+                        false, new VolumeSelection(prefix, Optional.empty(), "", VolumePages.PAGE));
+        return Stream.concat(
+                page.volumes().stream().map(volume -> volume.name() + suffix),
+                page.next().isEmpty() ? Stream.empty() : Stream.of(prefix));
+    }
+
+    private Stream<String> snapshots(MetadataRequests metadata) {
+        String volume = prefix.substring(0, prefix.indexOf('@'));
+        return metadata.volumeOrRetained(volume).namedSnapshots().stream()
+                .map(snapshot -> volume + "@" + snapshot.name());
+    }
+
+    private static Stream<String> servers(MetadataRequests metadata) {
+        return metadata.ask(new Query.ListServers(), Answer.Servers.class).servers().stream()
+                .map(server -> server.id().name());
+    }
+}
