@@ -100,6 +100,9 @@ final class Subcommands {
             WaitOptions.addTo(command);
             ashlar.addSubcommand(command);
         });
+        if (!named) {
+            HelpGroups.addTo(ashlar);
+        }
     }
 
     /** Adds the subcommand of this name to a command, or all if it has no such subcommand. */

@@ -1,0 +1,53 @@
+package io.ashlar.ops.cli;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine;
+import picocli.CommandLine.Help;
+import picocli.CommandLine.IHelpSectionRenderer;
+import picocli.CommandLine.Model.UsageMessageSpec;
+
+/** Groups the commands in {@code ashlar --help} by task. */
+final class HelpGroups {
+
+    private record Group(String heading, String commands) {}
+
+    private static final List<Group> GROUPS =
+            List.of(
+                    new Group("Get started", "dev config completion"),
+                    new Group("Use volumes", "volume attach detach bench"),
+                    new Group("Protect data", "snapshot backup replication remote rewrite hold"),
+                    new Group(
+                            "Monitor and diagnose", "status explain doctor events top df console"),
+                    new Group(
+                            "Manage servers",
+                            "server metadata device mirror balance settings resume"),
+                    new Group("Run services", "runner api token job csi"));
+
+    private HelpGroups() {}
+
+    /** Call it after adding the subcommands, which would otherwise inherit the groups. */
+    static void addTo(CommandLine ashlar) {
+        Map<String, IHelpSectionRenderer> sections = new HashMap<>(ashlar.getHelpSectionMap());
+        sections.remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
+        sections.put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, HelpGroups::render);
+        ashlar.getCommandSpec().usageMessage().sectionMap(sections);
+    }
+
+    private static String render(Help help) {
+        StringBuilder text = new StringBuilder();
+        for (Group group : GROUPS) {
+            Map<String, Help> commands = new LinkedHashMap<>();
+            for (String name : group.commands.split(" ", -1)) {
+                commands.put(name, help.subcommands().get(name));
+            }
+            text.append('\n')
+                    .append(group.heading)
+                    .append(":\n")
+                    .append(help.commandList(commands));
+        }
+        return text.toString();
+    }
+}
