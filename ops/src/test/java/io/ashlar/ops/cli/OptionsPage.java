@@ -36,8 +36,13 @@ public final class OptionsPage {
             ```
 
             - SIZE is a number of bytes, with an optional unit: `512MiB`, `2GiB`, `1TiB`. A rate is a SIZE per second.
-            - SECONDS is a whole number of seconds.
+            - PERIOD is a whole number with a unit: `30s`, `5min`, `1h`, `1d`, `1w`. A DURATION may also be 0, or a number of seconds without a unit.
             - A default of "required" means that the command does not run without the option.
+            - A long operation accepts `--wait` and `--no-wait`. If the cluster does the work, `--timeout` limits the wait, and implies `--wait`.
+              After it, the exit code is 1 and the work continues, except that `snapshot create` keeps no snapshot.
+            - If the command itself does the work, as in `backup restore`, `--no-wait` leaves it to a background process, and prints a temporary
+              directory. That gets the files `output`, `errors` and finally `exit-code`. The process ends with its container or systemd unit.
+            - Times name their zone: `Z` and `UTC` mean UTC, and a local time has an offset, as in `14:00:00 UTC+02:00`.
 
             """;
 
