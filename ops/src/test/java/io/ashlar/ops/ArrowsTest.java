@@ -2,6 +2,7 @@ package io.ashlar.ops;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
@@ -178,4 +179,17 @@ class ArrowsTest {
                     .should()
                     .dependOnClassesThat()
                     .resideInAPackage("io.ashlar.ops.cli.config");
+
+    @ArchTest
+    static final ArchRule packagesAreFreeOfCycles =
+            slices().matching("io.ashlar.ops.(**)").should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule theNodeServiceKnowsNoControllerOrClaims =
+            noClasses()
+                    .that()
+                    .resideInAPackage("io.ashlar.ops.csi.node")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAnyPackage("io.ashlar.ops.csi.controller", "io.ashlar.ops.csi.claim");
 }
