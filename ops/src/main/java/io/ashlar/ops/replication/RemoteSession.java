@@ -11,6 +11,7 @@ import io.ashlar.metadata.model.replication.ReplicationSettings;
 import io.ashlar.metadata.model.replication.ReplicationState;
 import io.ashlar.metadata.model.replication.ReplicationView;
 import io.ashlar.ops.action.ClusterAccess;
+import io.ashlar.ops.work.Attempt;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -52,7 +53,7 @@ final class RemoteSession implements AutoCloseable {
     private final Semaphore revertSteps = new Semaphore(CONCURRENT_STEPS, true);
 
     private final Map<UUID, Cycles> cycles = new HashMap<>();
-    private Optional<Thread> discovery = Optional.empty();
+    private Optional<Attempt<?>> discovery = Optional.empty();
     private long discoveredNanos = System.nanoTime() - DISCOVERY_NANOS;
 
     RemoteSession(ClusterAccess cluster, RemoteRow remote) {
@@ -70,10 +71,10 @@ final class RemoteSession implements AutoCloseable {
     void poll(RemoteRow current, Answer.Replications all) {
         boolean reachable = !remote.settings().urls().isEmpty();
         if (reachable
-                && discovery.filter(Thread::isAlive).isEmpty()
+                && discovery.filter(Attempt::isRunning).isEmpty()
                 && System.nanoTime() - discoveredNanos >= DISCOVERY_NANOS) {
             discoveredNanos = System.nanoTime();
-            discovery = Optional.of(Thread.startVirtualThread(() -> discover(current)));
+            discover(current);
         }
         List<ReplicationRow> rows =
                 all.groups().stream()
@@ -85,7 +86,7 @@ final class RemoteSession implements AutoCloseable {
         Set<UUID> ids = rows.stream().map(ReplicationRow::id).collect(Collectors.toSet());
         cycles.forEach((id, group) -> {
             if (!ids.contains(id)) {
-                group.interrupt();
+                group.abort();
             }
         });
         cycles.keySet().retainAll(ids);
@@ -94,38 +95,49 @@ final class RemoteSession implements AutoCloseable {
     }
 
     private void discover(RemoteRow current) {
-        try {
-            new ReplicaCreation(cluster, current, link).run();
-        } catch (StorageException e) {
-            LOG.debug("remote {}: {}", remote.name(), e.getMessage());
-        }
+        discovery
+                .flatMap(Attempt::failure)
+                .ifPresent(e -> {
+                    if (e instanceof StorageException) {
+                        LOG.debug("remote {}: {}", remote.name(), e.getMessage());
+                    } else {
+                        LOG.error("cannot read the offers of remote {}", remote.name(), e);
+                    }
+                });
+        Attempt.Work<RemoteRow> work =
+                () -> {
+                    new ReplicaCreation(cluster, current, link).run();
+                    return current;
+                };
+        discovery = Optional.of(Attempt.start("offers-" + remote.name(), work));
     }
 
     /** The cycles of one group, of which one runs at a time. */
     private final class Cycles {
         private final Backoff retry = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(15));
-        private Optional<Thread> thread = Optional.empty();
+        private Optional<Attempt<?>> attempt = Optional.empty();
 
         /** The group when the last cycle began. */
         private ReplicationRow began;
 
         private long beganMillis;
-        private volatile String failure = "";
-        private volatile long retryNanos;
+        private String failure = "";
+        private long retryNanos;
 
         Cycles(ReplicationRow row) {
             began = row;
         }
 
         void poll(ReplicationRow row, long nowMillis) {
-            if (thread.filter(Thread::isAlive).isPresent()) {
+            attempt.filter(last -> !last.isRunning()).ifPresent(this::recordOutcome);
+            if (attempt.isPresent()) {
                 if (row.state().reverts() && !began.state().reverts()) {
-                    interrupt();
+                    abort();
                 }
             } else if (isDue(row, nowMillis)) {
                 began = row;
                 beganMillis = nowMillis;
-                thread = Optional.of(Thread.startVirtualThread(() -> run(row)));
+                attempt = Optional.of(Attempt.start("replication-" + row.name(), () -> run(row)));
             }
         }
 
@@ -149,43 +161,49 @@ final class RemoteSession implements AutoCloseable {
                     && Math.abs(nowMillis - beganMillis) >= ReplicationSettings.MIN_SECONDS * 1000;
         }
 
-        private void run(ReplicationRow row) {
+        private GroupWorker.Next run(ReplicationRow row) throws InterruptedException {
             boolean reverts = row.state().reverts();
-            try {
-                cycle(
-                        new GroupWorker(
-                                row.name(),
-                                remote.runner(),
-                                cluster,
-                                link,
-                                reverts ? revertedVolumes : volumes,
-                                PIECES_PER_STEP),
-                        reverts ? revertSteps : steps);
+            return cycle(
+                    new GroupWorker(
+                            row.name(),
+                            remote.runner(),
+                            cluster,
+                            link,
+                            reverts ? revertedVolumes : volumes,
+                            PIECES_PER_STEP),
+                    reverts ? revertSteps : steps);
+        }
+
+        private void recordOutcome(Attempt<?> ended) {
+            attempt = Optional.empty();
+            Optional<Throwable> thrown = ended.failure();
+            if (thrown.isEmpty()) {
                 failure = "";
                 retry.reset();
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-            } catch (RuntimeException | OutOfMemoryError e) {
-                String reason =
-                        e instanceof StorageException
-                                ? String.valueOf(e.getMessage())
-                                : e.toString();
-                if (!reason.equals(failure)
-                        && !(e instanceof StorageException refusal
-                                && refusal.code() == ErrorCode.FENCED)) {
-                    LOG.warn("replication group {}: {}", row.name(), reason);
-                }
-                retryNanos = System.nanoTime() + retry.next().toNanos();
-                failure = reason;
+            } else if (!(thrown.get() instanceof InterruptedException)) {
+                recordFailure(thrown.get());
+                retryNanos = ended.endedNanos() + retry.next().toNanos();
             }
         }
 
-        void interrupt() {
-            thread.ifPresent(Thread::interrupt);
+        private void recordFailure(Throwable e) {
+            String reason =
+                    e instanceof StorageException ? String.valueOf(e.getMessage()) : e.toString();
+            if (!reason.equals(failure)
+                    && !(e instanceof StorageException refusal
+                            && refusal.code() == ErrorCode.FENCED)) {
+                LOG.warn("replication group {}: {}", began.name(), reason);
+            }
+            failure = reason;
+        }
+
+        void abort() {
+            attempt.ifPresent(Attempt::abort);
         }
     }
 
-    private static void cycle(GroupWorker worker, Semaphore permits) throws InterruptedException {
+    private static GroupWorker.Next cycle(GroupWorker worker, Semaphore permits)
+            throws InterruptedException {
         Backoff pause = new Backoff(Duration.ofMillis(100), Duration.ofMillis(500));
         long progressNanos = System.nanoTime();
         while (true) {
@@ -197,7 +215,7 @@ final class RemoteSession implements AutoCloseable {
                 permits.release();
             }
             if (next == GroupWorker.Next.AFTER_PERIOD) {
-                return;
+                return next;
             }
             if (next == GroupWorker.Next.NOW) {
                 pause.reset();
@@ -207,15 +225,15 @@ final class RemoteSession implements AutoCloseable {
             } else {
                 worker.stalled(
                         "the snapshots of a point are not being taken: run 'ashlar explain' on both clusters");
-                return;
+                return next;
             }
         }
     }
 
     @Override
     public void close() {
-        discovery.ifPresent(Thread::interrupt);
-        cycles.values().forEach(Cycles::interrupt);
+        discovery.ifPresent(Attempt::abort);
+        cycles.values().forEach(Cycles::abort);
         link.close();
     }
 }

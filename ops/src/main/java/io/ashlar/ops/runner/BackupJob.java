@@ -21,6 +21,7 @@ import io.ashlar.ops.backup.SnapshotSource;
 import io.ashlar.ops.backup.StoreActivity;
 import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.tables.TableExport;
+import io.ashlar.ops.work.Attempt;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -37,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * of the cluster's metadata (the mapping tables), and prunes old backups. One thread calls {@link
  * #run}; any thread may cancel the run or read its progress.
  */
-final class BackupJob {
+final class BackupJob implements Attempt.Work<Command.EndJob> {
     private static final Logger LOG = LoggerFactory.getLogger(BackupJob.class);
 
     /**
@@ -70,7 +71,8 @@ final class BackupJob {
     }
 
     /** Does the work, and returns the command that reports its outcome. */
-    Command.EndJob run() {
+    @Override
+    public Command.EndJob run() {
         activity.observe(() -> attempt("", this::useStore));
         String failure = failures.isEmpty() ? "" : failures.getFirst();
         if (failures.size() > 1) {
@@ -238,8 +240,8 @@ final class BackupJob {
         return false;
     }
 
-    /** Prevents further steps from starting. The caller must interrupt the current step. */
-    void cancel() {
+    @Override
+    public void cancel() {
         calls.cancel();
     }
 

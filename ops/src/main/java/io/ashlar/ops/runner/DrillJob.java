@@ -24,6 +24,7 @@ import io.ashlar.ops.backup.RestoreDrill;
 import io.ashlar.ops.backup.SharedStores;
 import io.ashlar.ops.backup.StoredBytes;
 import io.ashlar.ops.cluster.Answers;
+import io.ashlar.ops.work.Attempt;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * Performs one restore drill of a backup schedule, a volume at a time. One thread calls {@link
  * #run}; any thread may cancel it.
  */
-final class DrillJob implements DrillSession.Work {
+final class DrillJob implements Attempt.Work<Command.EndDrill> {
     private static final Logger LOG = LoggerFactory.getLogger(DrillJob.class);
 
     /**

@@ -9,6 +9,7 @@ import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.DrillRun;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.ops.cluster.Answers;
+import io.ashlar.ops.work.Attempt;
 import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -22,57 +23,18 @@ import org.slf4j.LoggerFactory;
 final class DrillSession {
     private static final Logger LOG = LoggerFactory.getLogger(DrillSession.class);
 
-    /** The work of one drill. */
-    interface Work {
-        /** Does the work, and returns the command that reports its outcome. */
-        Command.EndDrill run();
-
-        /** Prevents further steps from starting. The caller must interrupt the current step. */
-        void cancel();
-    }
-
     /** Prepares the work for a drill that has started. */
     interface Works {
-        Work of(DrillRow drill, JobRow job);
+        Attempt.Work<Command.EndDrill> of(DrillRow drill, JobRow job);
     }
 
-    /** A drill's work, on its own thread. */
-    private static final class Execution {
-        private final DrillRun run;
-        private final Work work;
-        private final Thread thread;
-        private volatile Optional<Command.EndDrill> outcome = Optional.empty();
-        private boolean cancelled;
-
-        Execution(DrillRun run, Work work, Runnable ended) {
-            this.run = run;
-            this.work = work;
-            this.thread =
-                    Thread.ofPlatform()
-                            .daemon()
-                            .name("drill-" + run.job())
-                            .unstarted(() -> {
-                                outcome = Optional.of(work.run());
-                                ended.run();
-                            });
-        }
-
-        /** Interrupts the thread only once, so that it can still release its hold in the store. */
-        void cancel() {
-            if (outcome.isEmpty() && !cancelled) {
-                cancelled = true;
-                LOG.warn("cancelling the drill of backup schedule {}", run.job());
-                work.cancel();
-                thread.interrupt();
-            }
-        }
-    }
+    private record Assignment(DrillRun run, Attempt<Command.EndDrill> attempt) {}
 
     private final long runner;
     private final MetadataClient metadata;
     private final Works works;
     private final Runnable wake;
-    private Optional<Execution> current = Optional.empty();
+    private Optional<Assignment> current = Optional.empty();
 
     /** {@code wake} is invoked on any thread, and requests the next step immediately. */
     DrillSession(long runner, MetadataClient metadata, Works works, Runnable wake) {
@@ -94,26 +56,30 @@ final class DrillSession {
         Optional<DrillRow> row = told.drills().stream().findFirst();
         Optional<DrillRun> assigned = row.flatMap(DrillRow::run);
         if (current.isPresent()) {
-            Execution last = current.get();
-            if (!last.cancelled && assigned.equals(Optional.of(last.run))) {
-                Optional<Command.EndDrill> outcome = last.outcome;
+            DrillRun run = current.get().run();
+            Attempt<Command.EndDrill> last = current.get().attempt();
+            if (!last.isCancelled() && assigned.equals(Optional.of(run))) {
+                Optional<Command.EndDrill> outcome =
+                        last.outcome()
+                                .map(end ->
+                                        end.orElse(e ->
+                                                new Command.EndDrill(run, e.toString(), false)));
                 outcome.ifPresent(this::report);
                 return outcome.isPresent();
             }
-            last.cancel();
-            if (last.outcome.isEmpty()) {
+            cancel(current.get());
+            if (last.isRunning()) {
                 return false; // it still has its memory
             }
             current = Optional.empty();
         }
         if (assigned.isPresent()) {
-            current =
-                    Optional.of(
-                            new Execution(
-                                    assigned.get(),
-                                    works.of(row.orElseThrow(), told.jobs().getFirst()),
-                                    wake));
-            current.get().thread.start();
+            DrillRun run = assigned.get();
+            Attempt.Work<Command.EndDrill> work =
+                    works.of(row.orElseThrow(), told.jobs().getFirst());
+            Attempt<Command.EndDrill> attempt =
+                    Attempt.startOnPlatformThread("drill-" + run.job(), work, wake);
+            current = Optional.of(new Assignment(run, attempt));
             return false;
         }
         return row.filter(this::claim).isPresent();
@@ -148,10 +114,16 @@ final class DrillSession {
      * Cancels the current drill, and waits up to {@code limit} for it to release its hold. The end
      * of the runner's session then ends the drill in the tables.
      */
-    void end(Duration limit) throws InterruptedException {
+    void end(Duration limit) {
         if (current.isPresent()) {
-            current.get().cancel();
-            current.get().thread.join(limit);
+            cancel(current.get());
+            current.get().attempt().awaitEnd(limit);
+        }
+    }
+
+    private static void cancel(Assignment drill) {
+        if (drill.attempt().cancel()) {
+            LOG.warn("cancelling the drill of backup schedule {}", drill.run().job());
         }
     }
 }

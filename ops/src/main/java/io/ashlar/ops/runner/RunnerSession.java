@@ -8,6 +8,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.ops.cluster.Answers;
+import io.ashlar.ops.work.Attempt;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +31,24 @@ final class RunnerSession {
      */
     static final int MAX_CANCELLED = 3;
 
+    /** A run that the leader has assigned to this session. */
+    private record Assignment(
+            long job,
+            long epoch,
+            long startedNanos,
+            BackupJob work,
+            Attempt<Command.EndJob> attempt) {
+        boolean is(JobRow row) {
+            return row.id() == job && row.state().epoch() == epoch;
+        }
+
+        Optional<Command.EndJob> outcome() {
+            return attempt.outcome()
+                    .map(end ->
+                            end.orElse(e -> new Command.EndJob(job, epoch, false, e.toString())));
+        }
+    }
+
     private final long id;
     private final String name;
     private final BackupJob.Context context;
@@ -37,8 +56,8 @@ final class RunnerSession {
     private final Runnable wake;
     private final Meter succeeded;
     private final Meter failed;
-    private final List<Run> cancelled;
-    private volatile Optional<Run> run = Optional.empty();
+    private final List<Attempt<?>> cancelled;
+    private volatile Optional<Assignment> run = Optional.empty();
     private volatile boolean registered;
     private boolean counted;
     private boolean hasJob;
@@ -104,14 +123,13 @@ final class RunnerSession {
         Answer.Jobs told = Answers.expect(answer, Answer.Jobs.class);
         Optional<JobRow> assigned = told.jobs().stream().findFirst();
         hasJob = assigned.isPresent();
-        Optional<Run> current = run.filter(last -> assigned.filter(last::is).isPresent());
-        if (current.isEmpty() && run.map(Run::cancel).orElse(false)) {
+        Optional<Assignment> current = run.filter(last -> assigned.filter(last::is).isPresent());
+        if (current.isEmpty() && cancel()) {
             LOG.warn("cancelling the current backup: it was unscheduled or reassigned");
             count(false);
-            run.ifPresent(cancelled::add);
             run = Optional.empty();
         }
-        cancelled.removeIf(last -> last.outcome().isPresent());
+        cancelled.removeIf(last -> !last.isRunning());
         registered = !told.runners().isEmpty();
         if (!registered) {
             submit(new Command.RegisterRunner(id, name));
@@ -129,7 +147,7 @@ final class RunnerSession {
 
     private void start(JobRow job) {
         // A cancelled run has no more effect, but gets a moment to free its memory and its lock.
-        cancelled.removeIf(last -> last.awaitEnd(cancelLimit));
+        cancelled.removeIf(last -> last.awaitCleanup(cancelLimit));
         if (cancelled.size() > MAX_CANCELLED) {
             submit(
                     new Command.EndJob(
@@ -140,10 +158,20 @@ final class RunnerSession {
                                     .formatted(name, cancelled.size())));
             return;
         }
-        Run next = new Run(job, context, wake);
-        run = Optional.of(next);
+        BackupJob work = new BackupJob(job, context);
+        long now = context.clock().nanos();
+        Attempt<Command.EndJob> attempt =
+                Attempt.startOnPlatformThread("job-" + job.id(), work, wake);
+        run = Optional.of(new Assignment(job.id(), job.state().epoch(), now, work, attempt));
         counted = false;
-        next.start();
+    }
+
+    /** Cancels the current run, and returns whether it was still working. */
+    private boolean cancel() {
+        Optional<Attempt<Command.EndJob>> stopped =
+                run.map(Assignment::attempt).filter(Attempt::cancel);
+        stopped.ifPresent(cancelled::add);
+        return stopped.isPresent();
     }
 
     private void report(Command.EndJob outcome) {
@@ -171,9 +199,9 @@ final class RunnerSession {
      */
     void end() {
         Optional<Command.EndJob> outcome =
-                run.flatMap(Run::outcome).filter(Command.EndJob::complete);
-        working().filter(Run::cancel).ifPresent(cancelled::add);
-        cancelled.forEach(last -> last.awaitEnd(cancelLimit));
+                run.flatMap(Assignment::outcome).filter(Command.EndJob::complete);
+        cancel();
+        cancelled.forEach(last -> last.awaitCleanup(cancelLimit));
         if (registered) {
             outcome.ifPresent(context.metadata()::submit); // refused if the run has ended already
             submit(new Command.RemoveRunner(id, false));
@@ -193,11 +221,11 @@ final class RunnerSession {
 
     /** Whether the current run waits for a store that does not answer. */
     boolean isBlocked() {
-        return working().filter(Run::isBlocked).isPresent();
+        return working().filter(last -> last.work().isBlocked()).isPresent();
     }
 
-    private Optional<Run> working() {
-        return run.filter(last -> last.outcome().isEmpty());
+    private Optional<Assignment> working() {
+        return run.filter(last -> last.attempt().isRunning());
     }
 
     boolean registered() {
@@ -212,7 +240,7 @@ final class RunnerSession {
                                 registered,
                                 true,
                                 (now - last.startedNanos()) / 1e9,
-                                last.progress(),
+                                last.work().progress(),
                                 unresponsiveStores,
                                 cancelled.size()))
                 .orElseGet(() ->

@@ -22,6 +22,7 @@ import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.SampleBackups;
 import io.ashlar.ops.backup.SharedStores;
+import io.ashlar.ops.work.Attempt;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,11 +65,11 @@ class DrillSessionTest implements MetadataClient {
     public void close() {}
 
     /** Work that ignores its cancellation, and then claims success. */
-    private DrillSession.Work work(DrillRow drill, JobRow job) {
+    private Attempt.Work<Command.EndDrill> work(DrillRow drill, JobRow job) {
         assertEquals(drill.job(), job.id());
         DrillRun run = drill.run().orElseThrow();
         started.add(run);
-        return new DrillSession.Work() {
+        return new Attempt.Work<Command.EndDrill>() {
             @Override
             public Command.EndDrill run() {
                 proceed.acquireUninterruptibly();

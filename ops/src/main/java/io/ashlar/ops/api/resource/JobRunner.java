@@ -11,17 +11,14 @@ import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.ops.api.http.HttpRefusal;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.backup.SharedStores;
+import io.ashlar.ops.work.Attempt;
+import io.ashlar.ops.work.Outcome;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.UUID;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,12 +36,6 @@ public final class JobRunner implements AutoCloseable {
 
     /** A job that ends sooner needs no renewal. */
     private static final Duration FIRST_RENEWAL = Duration.ofMillis(500);
-
-    /** A cancelled job that has not ended after this many renewals is interrupted. */
-    private static final int RENEWALS_TO_INTERRUPT = 2;
-
-    /** After this many, it is fenced even if it has not cleaned up. */
-    private static final int RENEWALS_TO_STOP = 8;
 
     private static final Duration CLEANUP_TIME = Duration.ofSeconds(2);
 
@@ -165,54 +156,21 @@ public final class JobRunner implements AutoCloseable {
 
     /** Runs the work on another thread, and renews the job until that has ended. */
     private void supervise(RunningJob job, Function<RunningJob, JobResult> work) {
-        FutureTask<JobResult> task = new FutureTask<>(() -> work.apply(job));
-        Thread worker = Thread.startVirtualThread(task);
         try {
-            try {
-                job.succeed(await(job, task, worker));
-            } catch (ExecutionException e) {
-                job.fail(failure(job, Objects.requireNonNullElse(e.getCause(), e)));
+            Outcome<JobResult> outcome =
+                    Attempt.start("job-" + job.id(), () -> work.apply(job))
+                            .supervise(job, FIRST_RENEWAL, RENEWAL_INTERVAL)
+                            .orElseGet(() -> new Outcome.Failed<>(RunningJob.cancellation()));
+            switch (outcome) {
+                case Outcome.Returned<JobResult>(JobResult result) -> job.succeed(result);
+                case Outcome.Failed<JobResult>(Throwable cause) -> job.fail(failure(job, cause));
             }
         } catch (StorageException e) {
             LOG.warn("job {} has ended without recording its result: {}", job.id(), e.getMessage());
         } catch (InterruptedException _) {
             LOG.info("job {} is interrupted, because this instance stops", job.id());
         } finally {
-            task.cancel(true);
             slots.release();
-        }
-    }
-
-    private static JobResult await(RunningJob job, Future<JobResult> task, Thread worker)
-            throws ExecutionException, InterruptedException {
-        Duration interval = FIRST_RENEWAL;
-        int renewalsWhileCancelled = 0;
-        while (renewalsWhileCancelled < RENEWALS_TO_STOP) {
-            try {
-                return task.get(interval.toMillis(), TimeUnit.MILLISECONDS);
-            } catch (TimeoutException _) {
-                renew(job);
-            }
-            interval = RENEWAL_INTERVAL;
-            renewalsWhileCancelled += job.isCancelled() ? 1 : 0;
-            if (renewalsWhileCancelled == RENEWALS_TO_INTERRUPT) {
-                worker.interrupt();
-            }
-        }
-        if (task.cancel(true)) {
-            throw new ExecutionException(RunningJob.cancellation());
-        }
-        return task.get();
-    }
-
-    private static void renew(RunningJob job) {
-        try {
-            job.renew();
-            job.pollCancellation();
-        } catch (StorageException e) {
-            if (e.code() != ErrorCode.UNAVAILABLE || job.isOverdue()) {
-                throw e;
-            }
         }
     }
 

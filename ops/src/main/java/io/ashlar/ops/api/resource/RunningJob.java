@@ -14,6 +14,7 @@ import io.ashlar.ops.api.http.Problem;
 import io.ashlar.ops.api.route.Bodies;
 import io.ashlar.ops.api.route.TokenClient;
 import io.ashlar.ops.cluster.Answers;
+import io.ashlar.ops.work.Claim;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -28,7 +29,7 @@ import java.util.regex.Pattern;
  * One attempt at a job. It must renew the job's row to keep working: once it counts as interrupted,
  * the metadata group refuses it for good. Thread-safe.
  */
-final class RunningJob implements Progress, TokenClient.Attempt {
+final class RunningJob implements Claim, Progress, TokenClient.Attempt {
 
     /** How long a renewal proves that this attempt is the current one. */
     private static final Duration TRUSTED = OperationRow.TIMEOUT.dividedBy(3);
@@ -110,7 +111,14 @@ final class RunningJob implements Progress, TokenClient.Attempt {
         return cluster;
     }
 
-    boolean isOverdue() {
+    @Override
+    public void heartbeat() {
+        renew();
+        pollCancellation();
+    }
+
+    @Override
+    public boolean isOverdue() {
         return clock.getAsLong() - confirmedAtNanos > OVERDUE.toNanos();
     }
 
@@ -178,7 +186,8 @@ final class RunningJob implements Progress, TokenClient.Attempt {
         }
     }
 
-    boolean isCancelled() {
+    @Override
+    public boolean isCancelled() {
         return cancelled;
     }
 

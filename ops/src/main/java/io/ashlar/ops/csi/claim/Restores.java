@@ -22,6 +22,7 @@ import io.ashlar.ops.action.rewrite.VolumeRewrite;
 import io.ashlar.ops.action.volume.VolumeDeletion;
 import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.csi.service.ClusterCalls;
+import io.ashlar.ops.work.Attempt;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,13 +30,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -76,20 +72,22 @@ public final class Restores implements AutoCloseable {
             boolean encrypted,
             Map<String, String> labels) {}
 
+    private record Started(Request request, Restore work, Attempt<String> attempt) {}
+
     private record Failure(Request request, String message) {}
 
     private final ClusterCalls cluster;
     private final Supplier<WrappedKey> newKey;
     private final Duration callTime;
-    private final Map<String, Attempt> attempts = new ConcurrentHashMap<>();
+    private final Map<String, Started> attempts = new ConcurrentHashMap<>();
 
     /** The last failed attempt for each volume, until one succeeds or the restore is discarded. */
     private final Map<String, Failure> failures = new ConcurrentHashMap<>();
 
-    /** Lookups have their own threads, so that a wrong request is refused while others copy. */
-    private final ExecutorService lookups = pool("restore-lookup-");
+    /** Lookups have their own limit, so that a wrong request is refused while others copy. */
+    private final Semaphore lookups = new Semaphore(CONCURRENCY, true);
 
-    private final ExecutorService copies = pool("restore-");
+    private final Semaphore copies = new Semaphore(CONCURRENCY, true);
 
     /** {@code callTime} is how long a call waits for its restore. */
     public Restores(ClusterCalls cluster, Supplier<WrappedKey> newKey, Duration callTime) {
@@ -98,9 +96,13 @@ public final class Restores implements AutoCloseable {
         this.callTime = callTime;
     }
 
-    private static ExecutorService pool(String name) {
-        return Executors.newFixedThreadPool(
-                CONCURRENCY, Thread.ofPlatform().daemon().name(name, 1).factory());
+    private static <T> T withPermit(Semaphore permits, Supplier<T> step) {
+        permits.acquireUninterruptibly();
+        try {
+            return step.get();
+        } finally {
+            permits.release();
+        }
     }
 
     /**
@@ -112,17 +114,22 @@ public final class Restores implements AutoCloseable {
      */
     void restore(Request request) {
         String volume = request.volume();
-        Attempt attempt = attempts.get(volume);
-        if (attempt == null || !attempt.request.equals(request)) {
+        Started started = attempts.get(volume);
+        if (started == null || !started.request().equals(request)) {
             stop(volume, row -> !isCopyOf(row, request.source()));
             Optional<VolumeRow> existing = find(volume);
             if (existing.filter(row -> claimOf(row).isEmpty()).isPresent()) {
                 return;
             }
-            attempt = new Attempt(request, /* copied= */ existing.isPresent());
-            attempts.put(volume, attempt);
+            Restore work = new Restore(request, /* copied= */ existing.isPresent());
+            started =
+                    new Started(
+                            request,
+                            work,
+                            Attempt.startOnPlatformThread("restore-" + volume, work, () -> {}));
+            attempts.put(volume, started);
         }
-        Optional<Throwable> failure = await(attempt);
+        Optional<Throwable> failure = await(started);
         if (failure.isPresent()) {
             RuntimeException error = described(request, failure.get());
             failures.put(volume, new Failure(request, String.valueOf(error.getMessage())));
@@ -134,7 +141,7 @@ public final class Restores implements AutoCloseable {
     /** Returns the source of a restore that has begun, and whose volume no call has returned. */
     Optional<String> sourceOf(String volume) {
         return Optional.ofNullable(attempts.get(volume))
-                .map(attempt -> attempt.request)
+                .map(Started::request)
                 .or(() -> Optional.ofNullable(failures.get(volume)).map(Failure::request))
                 .map(request -> request.source().toString())
                 .or(() ->
@@ -178,10 +185,10 @@ public final class Restores implements AutoCloseable {
      * Cancels a restore. Deletes its volume if it is partial, or unwanted and was never returned.
      */
     private void stop(String volume, Predicate<VolumeRow> unwanted) {
-        Attempt attempt = attempts.get(volume);
-        if (attempt != null) {
-            attempt.cancelled = true;
-            Optional<Throwable> _ = await(attempt);
+        Started started = attempts.get(volume);
+        if (started != null) {
+            started.attempt().cancelAfterStep();
+            Optional<Throwable> _ = await(started);
         }
         try {
             find(volume)
@@ -215,7 +222,7 @@ public final class Restores implements AutoCloseable {
     Map<String, ClaimName> begun() {
         Map<String, ClaimName> claims = new HashMap<>();
         failures.forEach((volume, failure) -> claims.put(volume, failure.request().claim()));
-        attempts.forEach((volume, attempt) -> claims.put(volume, attempt.request.claim()));
+        attempts.forEach((volume, started) -> claims.put(volume, started.request().claim()));
         return claims;
     }
 
@@ -239,20 +246,12 @@ public final class Restores implements AutoCloseable {
     }
 
     /** Waits for the end of an attempt, forgets it, and returns its failure. */
-    private Optional<Throwable> await(Attempt attempt) {
-        Optional<Throwable> failure = Optional.empty();
-        try {
-            attempt.result.get(callTime.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (ExecutionException e) {
-            failure = Optional.ofNullable(e.getCause());
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw attempt.inProgress();
-        } catch (TimeoutException _) {
-            throw attempt.inProgress();
+    private Optional<Throwable> await(Started started) {
+        if (!started.attempt().awaitEnd(callTime)) {
+            throw started.work().inProgress();
         }
-        attempts.remove(attempt.request.volume());
-        return failure;
+        attempts.remove(started.request().volume());
+        return started.attempt().failure();
     }
 
     private static RuntimeException described(Request request, Throwable failure) {
@@ -269,29 +268,37 @@ public final class Restores implements AutoCloseable {
 
     @Override
     public void close() {
-        attempts.values().forEach(attempt -> attempt.cancelled = true);
-        lookups.shutdown();
-        copies.shutdown();
+        attempts.values().forEach(started -> started.attempt().cancelAfterStep());
     }
 
-    /** One attempt at a restore. It starts when it is created. */
-    private final class Attempt implements Progress {
+    /** The work of one attempt at a restore. It returns the volume's name. */
+    private final class Restore implements Attempt.Work<String>, Progress {
         private final Request request;
+        private final boolean copied;
         private volatile String state = "searching the store";
         private volatile boolean cancelled;
-        private final CompletableFuture<Void> result;
 
-        Attempt(Request request, boolean copied) {
+        Restore(Request request, boolean copied) {
             this.request = request;
-            this.result =
-                    copied
-                            ? CompletableFuture.runAsync(this::releaseHold, lookups)
-                            : CompletableFuture.supplyAsync(this::lookUp, lookups)
-                                    .thenAcceptAsync(this::copy, copies);
+            this.copied = copied;
+        }
+
+        @Override
+        public String run() {
+            if (copied) {
+                return withPermit(lookups, this::releaseHold);
+            }
+            Backup backup = withPermit(lookups, this::lookUp);
+            return withPermit(copies, () -> copy(backup));
+        }
+
+        @Override
+        public void cancel() {
+            cancelled = true;
         }
 
         /** A controller may have died between the end of the copy and the release of its hold. */
-        private void releaseHold() {
+        private String releaseHold() {
             UUID id = id(request.volume());
             try {
                 request.store().use(LOG::warn, backups -> backups.release(id));
@@ -302,6 +309,7 @@ public final class Restores implements AutoCloseable {
                         e.getMessage(),
                         id);
             }
+            return request.volume();
         }
 
         /**
@@ -345,7 +353,7 @@ public final class Restores implements AutoCloseable {
             return backup;
         }
 
-        private void copy(Backup backup) {
+        private String copy(Backup backup) {
             show(0, backup.size());
             String volume = request.volume();
             LOG.info("restoring {}@{} to volume '{}'", backup.volume(), backup.name(), volume);
@@ -378,6 +386,7 @@ public final class Restores implements AutoCloseable {
                                 return volume;
                             });
             LOG.info("restored volume '{}'", volume);
+            return volume;
         }
 
         @Override
