@@ -10,6 +10,7 @@ import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Gives an operation that copies volume data, such as a backup, access to both the metadata group
@@ -47,5 +48,20 @@ public interface ClusterAccess extends MetadataRequests {
     /** Lists all volumes, with their health if {@code health} is set. */
     default Answer.Volumes volumes(boolean health) {
         return withClient(metadata -> Answers.volumePages(metadata).all(health));
+    }
+
+    /** Sends all requests through one open client. */
+    static ClusterAccess over(MetadataClient metadata, Supplier<Optional<TlsFiles>> tls) {
+        return new ClusterAccess() {
+            @Override
+            public <R> R withClient(Function<MetadataClient, R> work) {
+                return work.apply(metadata);
+            }
+
+            @Override
+            public Optional<TlsFiles> tls() {
+                return tls.get();
+            }
+        };
     }
 }

@@ -8,6 +8,7 @@ import io.ashlar.metadata.api.Command.CreateReplication;
 import io.ashlar.metadata.api.Command.DeleteReplication;
 import io.ashlar.metadata.model.replication.ReplicationSettings;
 import io.ashlar.ops.action.Arguments;
+import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.MetadataRequests;
@@ -16,7 +17,6 @@ import io.ashlar.ops.replication.ReplicaDrill;
 import io.ashlar.ops.replication.ReplicationGroups;
 import io.ashlar.ops.replication.ReplicationGroups.Found;
 import io.ashlar.ops.replication.RoleChanges;
-import io.ashlar.ops.replication.SharedClient;
 import io.ashlar.ops.replication.SiteRoles;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.ReplicationReport;
@@ -223,7 +223,7 @@ final class ReplicationCommands {
                 session.withClient(client ->
                         change.apply(
                                 new SiteRoles(
-                                        new SharedClient(client, session.tls()), site.remote)));
+                                        ClusterAccess.over(client, session::tls), site.remote)));
         session.print(outcome.changed());
         outcome.check();
     }

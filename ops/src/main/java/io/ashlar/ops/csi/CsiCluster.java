@@ -22,7 +22,6 @@ import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.csi.controller.Snapshots;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,17 +44,7 @@ public final class CsiCluster implements Cluster {
 
     @Override
     public ClusterAccess access() {
-        return new ClusterAccess() {
-            @Override
-            public <R> R withClient(Function<MetadataClient, R> work) {
-                return work.apply(metadata);
-            }
-
-            @Override
-            public Optional<TlsFiles> tls() {
-                return tls.get();
-            }
-        };
+        return ClusterAccess.over(metadata, tls);
     }
 
     @Override

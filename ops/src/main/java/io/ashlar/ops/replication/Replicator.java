@@ -43,7 +43,7 @@ public final class Replicator implements AutoCloseable {
 
     public Replicator(long runner, MetadataClient metadata, Optional<TlsFiles> tls) {
         this.runner = runner;
-        this.cluster = new SharedClient(metadata, tls);
+        this.cluster = ClusterAccess.over(metadata, () -> tls);
     }
 
     public void start() {
