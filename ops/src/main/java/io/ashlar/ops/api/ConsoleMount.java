@@ -40,7 +40,7 @@ final class ConsoleMount {
                     new Response(302, Map.of("Location", "console/"), ByteBuffer.allocate(0)));
         }
         return covers(request)
-                ? site.managingFile(inside(request)).map(content -> response(request, content))
+                ? site.file(inside(request)).map(content -> response(request, content))
                 : Optional.empty();
     }
 

@@ -128,7 +128,9 @@ public final class ClusterWatch {
                                         () -> findDegraded(known), DegradedVolumes::read, clock));
     }
 
-    private static Content shown(State state) {
+    MetadataClient metadata() { return metadata; }
+
+private static Content shown(State state) {
         return Content.json(Json.line(state));
     }
 

@@ -16,9 +16,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * The console's HTTP server, which serves the page and its JSON data. It accepts only GET and HEAD,
- * and cannot change the cluster. Each request runs on a virtual thread. In addition to the site, it
- * serves the complete volume list for scripts.
+ * The HTTP server of {@code ashlar console}, which takes no token. It accepts only GET and HEAD,
+ * and cannot change the cluster. In addition to the site, it serves an {@link AnonymousApi}, and
+ * the complete volume list for scripts. Each request runs on a virtual thread.
  */
 public final class Console implements AutoCloseable {
 
@@ -31,6 +31,7 @@ public final class Console implements AutoCloseable {
 
     private final ClusterWatch watch;
     private final ConsoleSite site;
+    private final AnonymousApi api;
     private final HostRule hosts;
     private final HttpServer server;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -38,6 +39,7 @@ public final class Console implements AutoCloseable {
     private Console(HostPort listen, ClusterWatch watch) throws IOException {
         this.watch = watch;
         this.site = new ConsoleSite(watch);
+        this.api = new AnonymousApi(watch.metadata());
         this.hosts = new HostRule(listen);
         this.server = HttpServer.create(listen.resolve(), 0);
         server.setExecutor(threads);
@@ -76,6 +78,9 @@ public final class Console implements AutoCloseable {
             } else if (!List.of("GET", "HEAD").contains(exchange.getRequestMethod())) {
                 exchange.getResponseHeaders().set("Allow", "GET, HEAD");
                 refuse(exchange, 405, "the console is read-only");
+            } else if (exchange.getRequestURI().getRawPath().startsWith("/v1/")) {
+                AnonymousApi.Result result = api.get(exchange.getRequestURI());
+                send(exchange, result.status(), result.content());
             } else {
                 serve(exchange);
             }
@@ -88,9 +93,9 @@ public final class Console implements AutoCloseable {
             Optional<Content> content =
                     path.equals("/volumes.json")
                             ? Optional.of(watch.volumes())
-                            : site.file(path).or(() -> site.data(path));
+                            : site.anonymousFile(path).or(() -> site.data(path));
             if (content.isPresent()) {
-                send(exchange, content.get());
+                send(exchange, 200, content.get());
             } else {
                 refuse(exchange, 404, "not found");
             }
@@ -103,11 +108,13 @@ public final class Console implements AutoCloseable {
         return Optional.ofNullable(exchange.getRequestHeaders().getFirst(header));
     }
 
-    private static void send(HttpExchange exchange, Content content) throws IOException {
+    private static void send(HttpExchange exchange, int status, Content content)
+            throws IOException {
         Headers headers = exchange.getResponseHeaders();
         headers.set("ETag", content.tag());
         headers.set("Vary", "Accept-Encoding");
-        if (first(exchange, "If-None-Match").filter(content.tag()::equals).isPresent()) {
+        if (status == 200
+                && first(exchange, "If-None-Match").filter(content.tag()::equals).isPresent()) {
             exchange.sendResponseHeaders(304, -1);
             return;
         }
@@ -117,7 +124,7 @@ public final class Console implements AutoCloseable {
         if (zipped) {
             headers.set("Content-Encoding", "gzip");
         }
-        write(exchange, 200, content.bytes(zipped));
+        write(exchange, status, content.bytes(zipped));
     }
 
     private static void refuse(HttpExchange exchange, int status, String why) throws IOException {

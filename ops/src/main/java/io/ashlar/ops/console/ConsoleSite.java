@@ -65,7 +65,7 @@ public final class ConsoleSite {
         }
     }
 
-    /** Returns a static file, such as "/" or "/console.js". Files contain no cluster data. */
+    /** Returns a static file, such as "/" or "/console.css". Files contain no cluster data. */
     public Optional<Content> file(String path) {
         Matcher file = FILE.matcher(path);
         if (!file.matches()) {
@@ -80,9 +80,14 @@ public final class ConsoleSite {
                 });
     }
 
-    /** Like {@link #file}, but "/" is the console that manages the cluster through the API. */
-    public Optional<Content> managingFile(String path) {
-        return path.equals("/") ? load("manage/index.html", HTML) : file(path);
+    /** Like {@link #file}, but the page asks for no token. */
+    Optional<Content> anonymousFile(String path) {
+        return file(path).map(content -> path.equals("/") ? anonymous(content) : content);
+    }
+
+    private static Content anonymous(Content page) {
+        String text = new String(page.bytes(false), UTF_8);
+        return new Content(HTML, text.replace("<html ", "<html data-anonymous ").getBytes(UTF_8));
     }
 
     /**

@@ -4,13 +4,13 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.BackupRow;
+import io.ashlar.ops.api.resource.SearchPage;
 import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.report.VolumeListReport;
 import io.ashlar.ops.report.VolumesReport;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -37,24 +37,26 @@ record VolumePage(
     /** Reads all volumes, and holds no more than one answer of the group and this page. */
     static VolumePage read(MetadataClient metadata, VolumeSearch search) {
         long now = System.currentTimeMillis();
-        Selection found = new Selection(search);
+        SearchPage<VolumesReport.Volume> found =
+                new SearchPage<>(search.words(), search.after(), ROWS);
         Answers.volumePages(metadata)
                 .each(
                         true,
                         VolumeSelection.ALL,
                         page -> {
-                            VolumesReport.of(page).volumes().forEach(found::add);
+                            for (VolumesReport.Volume one : VolumesReport.of(page).volumes()) {
+                                found.add(VolumeSearch.key(one), VolumeSearch.text(one), one);
+                            }
                             return true;
                         });
-        List<VolumesReport.Volume> volumes = List.copyOf(found.first.values());
-        boolean more = found.skipped + volumes.size() < found.matching;
+        List<VolumesReport.Volume> volumes = found.items();
         return new VolumePage(
                 VolumeListReport.rows(metadata, volumes),
                 backups(metadata, volumes),
-                found.total,
-                found.matching,
-                found.skipped,
-                more ? Optional.of(found.first.lastKey()) : Optional.empty(),
+                found.total(),
+                found.matching(),
+                found.skipped(),
+                found.next(),
                 now);
     }
 
@@ -68,34 +70,5 @@ record VolumePage(
                 .collect(
                         Collectors.toMap(
                                 row -> row.volume().value(), BackupRow::atMillis, Math::max));
-    }
-
-    private static final class Selection {
-        private final VolumeSearch search;
-        private final TreeMap<String, VolumesReport.Volume> first = new TreeMap<>();
-        private long total;
-        private long matching;
-        private long skipped;
-
-        Selection(VolumeSearch search) {
-            this.search = search;
-        }
-
-        void add(VolumesReport.Volume volume) {
-            total++;
-            if (!search.matches(volume)) {
-                return;
-            }
-            matching++;
-            String key = VolumeSearch.key(volume);
-            if (key.compareTo(search.after()) <= 0) {
-                skipped++;
-                return;
-            }
-            first.put(key, volume);
-            if (first.size() > ROWS) {
-                first.pollLastEntry();
-            }
-        }
     }
 }

@@ -4,23 +4,19 @@ import io.ashlar.ops.report.VolumesReport;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * A request for one page of the volume list, which has the least healthy volumes first.
  *
  * @param after the {@link #key} after which the page starts; empty for the first page
- * @param words lower-case words that must all occur in a volume's name, state, coordinator or
- *     labels
+ * @param words words that must all occur in a volume's name, state, coordinator or labels
  */
-record VolumeSearch(String after, List<String> words) {
+record VolumeSearch(String after, String words) {
 
     private static final int MAX_ENCODED_LENGTH = 2048;
     private static final List<String> ORDER =
             List.of("unavailable", "degraded", "unknown", "healthy");
-    private static final Pattern SPACE = Pattern.compile("\\s+");
 
     /**
      * Decodes a path segment: the cursor, a line feed and the filter text, in base64url. Percent
@@ -42,12 +38,7 @@ record VolumeSearch(String after, List<String> words) {
         if (end < 0) {
             return Optional.empty();
         }
-        List<String> words =
-                SPACE.splitAsStream(text.substring(end + 1).toLowerCase(Locale.ROOT))
-                        .filter(word -> !word.isEmpty())
-                        .distinct()
-                        .toList();
-        return Optional.of(new VolumeSearch(text.substring(0, end), words));
+        return Optional.of(new VolumeSearch(text.substring(0, end), text.substring(end + 1)));
     }
 
     /** Returns the text by which volumes are sorted. */
@@ -55,14 +46,12 @@ record VolumeSearch(String after, List<String> words) {
         return ORDER.indexOf(volume.health()) + volume.name();
     }
 
-    boolean matches(VolumesReport.Volume volume) {
-        if (words.isEmpty()) {
-            return true;
-        }
+    /** Returns the text in which the words are searched. */
+    static String text(VolumesReport.Volume volume) {
         StringBuilder text = new StringBuilder(volume.name()).append(' ').append(volume.health());
         volume.coordinator().ifPresent(server -> text.append(' ').append(server));
         volume.labels()
                 .forEach((key, value) -> text.append(' ').append(key).append('=').append(value));
-        return words.stream().allMatch(text.toString().toLowerCase(Locale.ROOT)::contains);
+        return text.toString();
     }
 }

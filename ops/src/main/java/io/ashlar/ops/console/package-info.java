@@ -1,6 +1,6 @@
 /**
- * The read-only web console. It runs as a separate process, so the daemons need no HTTP port for
- * it. The JSON that it serves consists of the command line's reports.
+ * The web console's files and data, which each API instance serves, and the read-only server of
+ * {@code ashlar console}. The data consists of the command line's reports.
  */
 @NullMarked
 package io.ashlar.ops.console;

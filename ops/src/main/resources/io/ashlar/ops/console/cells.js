@@ -1,4 +1,4 @@
-/** The parts of a volume's row that both consoles show. */
+/** The parts of a volume's row that several pages show. */
 
 import { element } from './dom.js';
 import { HEALTH } from './words.js';

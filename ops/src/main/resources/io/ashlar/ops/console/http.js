@@ -5,10 +5,6 @@ export async function request(path, options = {}) {
   return answer;
 }
 
-export async function fetchJson(path) {
-  return (await request(path)).json();
-}
-
 async function reason(answer) {
   const text = await answer.text().catch(() => '');
   const fallback = `HTTP status ${answer.status}`;

@@ -1,17 +1,10 @@
-import { element, show } from './dom.js';
-import { isFull } from './servers.js';
+import { element } from './dom.js';
 import { URGENCY, count, moment, past } from './words.js';
 
 const LABELS = [['since', 'Since'], ['why', 'Why'], ['doing', 'Now'], ['todo', 'To do']];
 
-/** Draws the findings of 'ashlar explain'. */
-export function showProblems(explain) {
-  const more = explain.more ? [element('p.quiet', {}, `${count(explain.more, 'more volume')} in the list below`)] : [];
-  show(document.getElementById('troubles'), ...problems(explain), ...more);
-}
-
 /** Creates an article for each explanation. `extra` returns further nodes for a finding. */
-export function problems(explain, extra = () => []) {
+export function problems(explain, extra) {
   return dated(explain).explanations.map((explanation) => trouble(explanation, extra));
 }
 
@@ -40,16 +33,15 @@ function dated(explain) {
   };
 }
 
-/** Returns the headline, and whether it reports a fault. */
-export function summarize({ unavailable: waiting, degraded }, { volumesUnwritable }, servers, troubles) {
+/** Returns the headline for the state of the cluster. */
+export function summarize({ status, explain, unhealthy: { unavailable: waiting, degraded }, outages: { volumesUnwritable }, servers: { servers } }) {
   const gone = servers.filter((server) => server.state !== 'alive').length;
   const parts = [];
   if (waiting) parts.push(`${count(waiting, 'volume')} unavailable`);
   if (degraded) parts.push(waiting ? `${degraded.toLocaleString('en')} degraded` : `${count(degraded, 'volume')} degraded`);
   if (volumesUnwritable) parts.push(`${count(volumesUnwritable, 'volume')} not writable`);
   if (gone) parts.push(`${count(gone, 'server')} down`);
-  const full = servers.flatMap((server) => server.devices).filter(isFull).length;
+  const full = status.problems.filter(({ kind }) => kind === 'device-full').length;
   if (full) parts.push(`${count(full, 'device')} full`);
-  const text = parts.join(', ') || (troubles ? 'All volumes have full redundancy' : 'The cluster is healthy');
-  return { text, fault: parts.length > 0 };
+  return parts.join(', ') || (explain.explanations.length ? 'All volumes have full redundancy' : 'The cluster is healthy');
 }

@@ -16,7 +16,7 @@ const KINDS = [
 const samples = [];
 
 /** Sums the rates of volumes. Without requests, the latency is undefined. */
-export function total(volumes) {
+function total(volumes) {
   const sum = (value) => volumes.reduce((all, volume) => all + value(volume), 0);
   const requests = sum((volume) => volume.reads + volume.writes);
   return {
@@ -39,6 +39,9 @@ export function record({ volumes }) {
   });
   while (samples[0].at < at - LONGEST_MILLIS) samples.shift();
 }
+
+/** The latest rates of a volume, if it has any I/O. */
+export const ratesOf = (name) => samples.at(-1)?.volumes.get(name);
 
 /** Creates the three charts. `show` draws the named volume, or without a name the whole cluster. */
 export function rateCharts() {

@@ -54,11 +54,11 @@ export function duration(seconds) {
   return seconds < 172_800 ? `${Math.floor(seconds / 3600)} h` : `${Math.floor(seconds / 86_400)} days`;
 }
 
-/** Formats a time, with the date unless it is today. */
+/** Formats a time with its zone, and with the date unless it is today. */
 export function moment(millis) {
   const at = new Date(millis);
   const today = at.toDateString() === new Date().toDateString();
-  return at.toLocaleString([], { timeStyle: 'medium', hourCycle: 'h23', ...(today ? {} : { dateStyle: 'medium' }) });
+  return at.toLocaleString([], { timeStyle: 'long', hourCycle: 'h23', ...(today ? {} : { dateStyle: 'medium' }) });
 }
 
 /** Capitalizes the first letter. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -18,6 +19,8 @@ import io.ashlar.metadata.catalog.Catalog;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
@@ -85,11 +88,34 @@ class ConsoleTest {
     void changesNothing() throws IOException {
         for (String method : List.of("POST", "PUT", "DELETE", "PATCH", "OPTIONS")) {
             assertTrue(request(method, "/state.json", "localhost").startsWith("HTTP/1.1 405"));
+            assertTrue(request(method, "/v1/volumes", "localhost").startsWith("HTTP/1.1 405"));
         }
     }
 
     @Test
+    void servesOnlyTheRoutesThatTellNothingOfCredentials() throws IOException {
+        List<String> served = new ArrayList<>();
+        for (var route :
+                new ObjectMapper()
+                        .readTree(Path.of("docs/openapi.json").toFile())
+                        .get("paths")
+                        .properties()) {
+            String path = route.getKey().replaceAll("\\{\\w+}", "x");
+            if (path.startsWith("/v1/") && !get(path).contains("NOT_FOUND:route")) {
+                served.add(path);
+            }
+        }
+        assertEquals(
+                "/v1/rates /v1/servers /v1/space /v1/volumes /v1/volumes/x /v1/volumes/x/diagnosis",
+                String.join(" ", served.stream().sorted().toList()));
+        String space = get("/v1/space?prefix=a-");
+assertTrue(space.contains("\"prefixes\":[]"), space);
+        assertTrue(get("/v1/volumes?limit=x").startsWith("HTTP/1.1 400"));
+    }
+
+    @Test
     void rejectsAForeignHostName() throws IOException {
+        assertTrue(request("GET", "/v1/volumes", "rebound.example").startsWith("HTTP/1.1 421"));
         String answer = request("GET", "/state.json", "rebound.example");
         assertTrue(answer.startsWith("HTTP/1.1 421"), answer);
         assertFalse(answer.contains("cluster\""), answer);
@@ -104,7 +130,7 @@ class ConsoleTest {
 
     @Test
     void anUnknownPathIsNotFound() throws IOException {
-        for (String path : List.of("/index.html", "/../console.js", "/volume/none", "/volume/%")) {
+        for (String path : List.of("/index.html", "/../console.css", "/volume/none", "/volume/%")) {
             String answer = get(path);
             assertTrue(answer.matches("(?s)HTTP/1.1 (404|400).*"), path + ": " + answer);
         }

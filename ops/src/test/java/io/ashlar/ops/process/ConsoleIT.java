@@ -33,7 +33,7 @@ class ConsoleIT {
      */
     private static final int MANY = 10_000;
 
-    private static final int DRAWN = 200;
+    private static final int DRAWN = 50;
     private static final int MOST_LOADED = 10_000;
 
     @Test
@@ -43,25 +43,34 @@ class ConsoleIT {
         try (Browser browser = Browser.start(400, 900);
                 Program console = cluster.daemon("console", "--listen", "127.0.0.1:0")) {
             browser.open(address(console));
-            browser.awaitText("#summary", "The cluster is healthy");
+            browser.awaitText("#title", "The cluster is healthy");
 
             cluster.kill("server-2");
-            browser.awaitText("#summary", "1 volume degraded, 1 server down");
-            String troubles = browser.text("#troubles");
+            browser.awaitText("#title", "1 volume degraded, 1 server down");
+            String troubles = browser.text("#above");
             assertTrue(troubles.contains("server-2 is down: db has reduced redundancy"), troubles);
             assertTrue(troubles.contains("Restart server-2."), troubles);
 
-            // '/' focuses the filter, Tab moves to the volume's name, and Enter opens the volume.
-            browser.type("/db");
-            browser.awaitText("#volumes", "degraded");
-            browser.type("\t" + ENTER);
-            browser.awaitText(".detail", "unreachable");
+            // '/' focuses the search, Tab moves on to the volume's name, and Enter opens the
+            // volume.
+            browser.click("//a[.='Volumes']");
+            browser.awaitText("#below table", "degraded");
+            browser.type("/db" + "\t".repeat(6) + ENTER);
+            browser.awaitText("#below", "unreachable");
+            browser.awaitText("#below", "No backup is recorded");
+            assertEquals(
+                    0, browser.value("document.querySelectorAll('main button').length").asInt());
+            browser.awaitText("#above", "Restart server-2.");
             assertEquals(400, browser.value("document.documentElement.scrollWidth").asInt());
             browser.picture(PICTURES.resolve("narrow.png"));
             assertEquals(List.of(), browser.complaints());
 
             cluster.restart("server-2");
-            browser.awaitText("#summary", "The cluster is healthy");
+            browser.click("//a[.='Events']");
+            browser.awaitText("#title", "Events");
+            browser.awaitText("#below", "server-2 is down");
+            browser.click("//a[.='Overview']");
+            browser.awaitText("#title", "The cluster is healthy");
         }
     }
 
@@ -141,29 +150,40 @@ class ConsoleIT {
                                 new HostPort("127.0.0.1", 0),
                                 new ClusterWatch(group(hostile), List::of))) {
             long began = System.nanoTime();
-            browser.open("http://" + console.address() + "/");
-            browser.awaitText("#count", "10,000 volumes");
+            browser.open("http://" + console.address() + "/#volumes");
+            browser.awaitText("#below", hostile);
             Duration took = Duration.ofNanos(System.nanoTime() - began);
             System.out.println("console: 10,000 volumes after " + took.toMillis() + " ms");
             assertEquals(
                     DRAWN,
-                    browser.value("document.querySelectorAll('#volumes tbody tr').length").asInt());
+                    browser.value("document.querySelectorAll('#below tbody tr').length").asInt());
             int loaded =
                     browser.value(
                                     "performance.getEntriesByType('resource').find((file) =>"
-                                            + " file.name.includes('/list/')).transferSize")
+                                            + " file.name.includes('/v1/volumes')).transferSize")
                             .asInt();
             assertTrue(loaded < MOST_LOADED, () -> loaded + " bytes");
 
+            browser.click("//a[.='Next page']");
+            browser.awaitText("#below", "volume-1050");
+            browser.type("/volume-999");
+            browser.awaitText("#below", "volume-9999");
             assertEquals(
-                    "2 %",
-                    browser.value("document.querySelector('#servers .use').innerText.trim()")
-                            .asText());
+                    11,
+                    browser.value("document.querySelectorAll('#below tbody tr').length").asInt());
 
-            browser.awaitText("#capacity", "150 TiB");
-            browser.awaitText("#snapshots", "volume-7@monday");
-            browser.awaitText("#backups", "/<b>store</b>");
-            browser.awaitText("#backups", "overdue");
+            browser.click("//a[.='Servers']");
+            browser.awaitText("#below .use", "2 %");
+            browser.awaitText("#below", "/<script>alert(1)</script>");
+            browser.click("//a[.='Backups']");
+            browser.awaitText("#below", "volume-7@monday");
+            browser.awaitText("#above table", "/<b>store</b>");
+            browser.awaitText("#above table", "overdue");
+            browser.click("//a[.='volume-7']");
+            browser.awaitText("#below", "Scheduled every 1h to /<b>store</b>");
+            browser.click("//a[.='Overview']");
+            browser.awaitText("#above", "10,000");
+            browser.awaitText("#below", "150 TiB");
             for (String latest : List.of("Reads 1.5k/s", "Written 2 MiB/s", "Mean 0.25 ms")) {
                 browser.awaitText("#rates", latest);
             }
@@ -182,10 +202,6 @@ class ConsoleIT {
                                     """)
                             .toString());
 
-            browser.value("document.querySelector('#next').click()");
-            browser.awaitText("#range", "201 to 400");
-            browser.type("/volume-99");
-            browser.awaitText("#count", "111 of 10,000 volumes");
             browser.picture(PICTURES.resolve("many.png"));
             assertEquals(List.of(), browser.complaints());
         }

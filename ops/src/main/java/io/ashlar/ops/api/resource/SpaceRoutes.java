@@ -8,6 +8,7 @@ import io.ashlar.ops.action.server.PoolCapacity;
 import io.ashlar.ops.action.volume.PolicyChange;
 import io.ashlar.ops.api.route.Access;
 import io.ashlar.ops.api.route.Call;
+import io.ashlar.ops.api.route.Caller;
 import io.ashlar.ops.api.route.Parameter;
 import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.report.CapacityReport;
@@ -72,7 +73,9 @@ final class SpaceRoutes {
 
     private static SpaceReport space(Call call) {
         String own = call.token().prefix();
-        String prefix = prefix(call);
+        // Even the refusal of a prefix would tell whether a token has it.
+        boolean anonymous = call.token().equals(Caller.ANONYMOUS);
+        String prefix = anonymous ? "" : prefix(call);
         call.text(CLASS).ifPresent(_ -> Access.READ_CLUSTER.check(call.token()));
         SpaceReport all =
                 SpaceQueries.page(
@@ -84,7 +87,7 @@ final class SpaceRoutes {
                                 call.text(LIMIT).map(Integer::parseInt).orElse(DEFAULT_LIMIT)));
         return new SpaceReport(
                 own.isEmpty() ? all.classes() : List.of(),
-                all.prefixes(),
+                anonymous ? List.of() : all.prefixes(),
                 all.volumes().stream().map(volume -> volume.seenBy(call::sees)).toList(),
                 all.next());
     }

@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -44,12 +43,9 @@ final class VolumeSearch {
     private final Call call;
     private final Paging paging;
     private final String sort;
-    private final List<String> words;
     private final Optional<VolumeId> parent;
     private final Optional<Long> id;
-
-    /** The page and one more volume, by their sort keys. */
-    private final TreeMap<String, Found> first = new TreeMap<>();
+    private final SearchPage<Found> page;
 
     VolumeSearch(Call call) {
         this.call = call;
@@ -59,10 +55,7 @@ final class VolumeSearch {
             throw new StorageException(
                     ErrorCode.INVALID, "parameter 'sort' must be name, size, used or health");
         }
-        words =
-                Stream.of(call.text(SEARCH).orElse("").toLowerCase(Locale.ROOT).split("\\s+", -1))
-                        .distinct()
-                        .toList();
+        page = new SearchPage<>(call.text(SEARCH).orElse(""), paging.after(), paging.limit());
         parent =
                 call.text(PARENT)
                         .map(name ->
@@ -83,22 +76,17 @@ final class VolumeSearch {
                         new VolumeSelection(prefix, state, byName ? paging.after() : "", 0),
                         part -> {
                             add(part);
-                            return !byName || first.size() <= paging.limit();
+                            return !byName || page.next().isEmpty();
                         });
-        String next = "";
-        if (first.size() > paging.limit()) {
-            first.pollLastEntry();
-            next = first.lastKey();
-        }
         return Paging.page(
                 Volume.of(
                         call,
                         new Answer.Volumes(
-                                first.values().stream().map(Found::row).toList(),
-                                first.values().stream()
+                                page.items().stream().map(Found::row).toList(),
+                                page.items().stream()
                                         .flatMap(found -> found.health.stream())
                                         .toList())),
-                next);
+                page.next().orElse(""));
     }
 
     private void add(Answer.Volumes part) {
@@ -106,12 +94,8 @@ final class VolumeSearch {
                 sort.equals("used") ? Volume.contents(call, part) : Map.of();
         for (int i = 0; i < part.volumes().size(); i++) {
             Found found = new Found(part.volumes().get(i), part.healthOf(i));
-            String key = rank(found, contents) + found.row.name();
-            if (key.compareTo(paging.after()) > 0 && matches(found.row)) {
-                first.put(key, found);
-            }
-            if (first.size() > paging.limit() + 1) {
-                first.pollLastEntry();
+            if (matches(found.row)) {
+                page.add(rank(found, contents) + found.row.name(), text(found.row), found);
             }
         }
     }
@@ -136,15 +120,16 @@ final class VolumeSearch {
         };
     }
 
+    private static String text(VolumeRow row) {
+        return row.name()
+                + " "
+                + row.labels()
+                + " "
+                + row.lease().holder().map(holder -> holder.server().name()).orElse("");
+    }
+
     private boolean matches(VolumeRow row) {
-        String text =
-                row.name()
-                        + " "
-                        + row.labels()
-                        + " "
-                        + row.lease().holder().map(holder -> holder.server().name()).orElse("");
-        return words.stream().allMatch(text.toLowerCase(Locale.ROOT)::contains)
-                && ListFilters.hasLabel(call, row.labels())
+        return ListFilters.hasLabel(call, row.labels())
                 && (parent.isEmpty() || parent.equals(row.origin().map(Origin::volume)))
                 && id.stream().allMatch(wanted -> wanted == row.id().value());
     }

@@ -187,6 +187,11 @@ public final class Route {
                 .orElse("");
     }
 
+    /** The operation's name. */
+    public String id() {
+        return declared.id;
+    }
+
     Builder declared() {
         return declared;
     }

@@ -2,9 +2,10 @@
 
 import { request } from '../http.js';
 import { sentence } from '../words.js';
-import { secret, signOut } from './session.js';
+import { anonymous, secret, signOut } from './session.js';
 
 export const PAGE = 50;
+const API = anonymous ? 'v1/' : '../v1/';
 const ROLES = ['viewer', 'volumes', 'admin'];
 
 /** A costly answer is reused for this many times as long as it took, up to a limit. */
@@ -17,7 +18,7 @@ const reused = new Map();
 export let token;
 
 export async function loadToken() {
-  token = await get('token');
+  token = anonymous ? { role: 'viewer' } : await get('token');
 }
 
 /** Whether the token has at least this role. The server checks that again. */
@@ -36,13 +37,13 @@ export function withQuery(target, parameters) {
   return query.size ? `${target}?${query}` : target;
 }
 
-/** Returns the status and the JSON of an answer. The target is relative to /v1/. */
+/** Returns the status and the JSON of an answer. The target is relative to /v1/, or with './' to the page. */
 export async function send(method, target, body, headers = {}) {
   try {
-    const answer = await request(`../v1/${target}`, {
+    const answer = await request(target.startsWith('./') ? target : API + target, {
       method,
       body: JSON.stringify(body),
-      headers: { Authorization: `Bearer ${secret}`, ...(body && { 'Content-Type': 'application/json' }), ...headers },
+      headers: { ...(secret && { Authorization: `Bearer ${secret}` }), ...(body && { 'Content-Type': 'application/json' }), ...headers },
       cache: 'no-store',
     });
     return { status: answer.status, json: answer.status === 204 ? {} : await answer.json() };
@@ -54,6 +55,13 @@ export async function send(method, target, body, headers = {}) {
 
 export async function get(target, parameters = {}) {
   return (await send('GET', withQuery(target, parameters))).json;
+}
+
+/** Returns the state and the diagnosis of the whole cluster. */
+export async function clusterState() {
+  const { cluster, failure } = await get('./state.json');
+  if (failure) throw Object.assign(new Error(failure), { status: 503 });
+  return cluster;
 }
 
 /** Returns the items of all pages of a list. */

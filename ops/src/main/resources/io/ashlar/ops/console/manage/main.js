@@ -11,20 +11,20 @@ import { rateCharts, record } from '../rates.js';
 import { moment, sentence } from '../words.js';
 import { address } from './address.js';
 import { get, invalidate, loadToken, token } from './api.js';
-import { backups } from './pages/backups.js';
-import { events, jobs } from './pages/history.js';
+import { backups, backupSummary } from './pages/backups.js';
+import { events, jobs, recentEvents } from './pages/history.js';
 import { overview } from './pages/overview.js';
 import { replication } from './pages/replication.js';
 import { servers } from './pages/servers.js';
 import { volume } from './pages/volume.js';
 import { volumes } from './pages/volumes.js';
 import { patch } from './patch.js';
-import { secret } from './session.js';
+import { anonymous, secret } from './session.js';
 import { asOf, quiet } from './widgets.js';
 
 const POLL_MILLIS = 3000;
 const SLOW_MILLIS = 2500;
-const PAGES = { overview, volumes, volume, servers, backups, replication, jobs, events };
+const PAGES = { overview, volumes, volume, servers, ...(anonymous ? { backups: backupSummary, events: recentEvents } : { backups, replication, jobs, events }) };
 
 const part = (id) => document.getElementById(id);
 const charts = rateCharts();
@@ -43,7 +43,7 @@ function draw() {
   document.title = `${title} · Ashlar`;
   patch(part('pages'), Object.keys(PAGES).filter((name) => name !== 'volume' && !(name === 'servers' && token?.prefix))
     .map((name) => element('a', { href: `#${name}`, 'aria-current': name === current && 'page' }, sentence(name))));
-  patch(part('identity'), token && `${token.name} (${token.role})`);
+  patch(part('identity'), anonymous ? 'Read-only' : token && `${token.name} (${token.role})`);
   patch(part('title'), title);
   patch(part('actions'), actions);
   patch(part('above'), above);
@@ -122,7 +122,7 @@ function open() {
   invalidate();
 }
 
-if (secret) {
+if (secret || anonymous) {
   part('cluster').hidden = false;
   part('rates').append(charts.node);
   addEventListener('hashchange', open);

@@ -7,6 +7,9 @@ const TOKEN = 'ashlar.token';
 const REASON = 'ashlar.reason';
 const LINK = /^#sign-in\/([\w-]+)$/;
 
+/** Whether 'ashlar console' serves the page. It takes no token, changes nothing, and has only some routes of the API. */
+export const anonymous = 'anonymous' in document.documentElement.dataset;
+
 const form = document.getElementById('sign-in');
 const field = document.getElementById('token');
 const refusal = document.getElementById('refusal');
@@ -14,7 +17,7 @@ const refusal = document.getElementById('refusal');
 /** Some browsers deny access to the storage. */
 const storage = (() => {
   try {
-    return sessionStorage;
+    return anonymous ? undefined : sessionStorage;
   } catch {
     return undefined;
   }
@@ -39,7 +42,8 @@ export function signOut(why) {
   location.reload();
 }
 
-if (!secret) {
+document.getElementById('sign-out').hidden = anonymous;
+if (!secret && !anonymous) {
   document.title = 'Sign in · Ashlar';
   refusal.textContent = storage?.getItem(REASON) ?? '';
   storage?.removeItem(REASON);

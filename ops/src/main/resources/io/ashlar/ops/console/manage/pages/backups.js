@@ -1,4 +1,5 @@
 import { element } from '../../dom.js';
+import { count, duration } from '../../words.js';
 import * as action from '../actions/backups.js';
 import { PAGE, all, costly, get, path } from '../api.js';
 import { asOf, buttons, choice, failed, filter, link, list, pager, quiet, section, size, time, volumeLinks } from '../widgets.js';
@@ -25,6 +26,30 @@ export async function backups({ name, query }, later) {
   });
 }
 
+/** The page without a token: the first schedules, those that fail before the others, and the newest snapshots. */
+export async function backupSummary(_, later) {
+  const snapshots = later('snapshots', get('./snapshots.json'));
+  const { first: { schedules, runners }, volumeCounts, total, failing } = await get('./backups.json');
+  return () => ({
+    title: 'Backups',
+    above: section('Schedules', quiet(`${schedules.length} of ${count(total, 'schedule')}, ${failing} failing or overdue, ${count(runners.length, 'runner')}`),
+      scheduleList(schedules.map((row) => ({ ...row, unnamed: volumeCounts[row.id] - row.volumes.length })), 'None')),
+    below: section('Newest snapshots', false, snapshots(({ newest }) => list(newest, [
+      ['Snapshot', (row) => `${row.volume}@${row.name}`, '.long'],
+      ['Taken', (row) => (row.state === 'taken' ? time(row.at) : 'pending')],
+      ['Size', (row) => size(row.size), '.number'],
+    ], 'None'))),
+  });
+}
+
+/** Shows what the metadata group has recorded of a volume's backups. It needs no access to a store. */
+export function recordedBackups({ lastBackup: last, backupSchedules }) {
+  return [
+    quiet(last ? `Last good backup: ${duration(last.ageSeconds)} ago, in ${last.store}.` : 'No backup is recorded.'),
+    backupSchedules.map(({ period, store, failure }) => [quiet(`Scheduled every ${period} to ${store}.`), failed(failure)]),
+  ];
+}
+
 /** Reads a volume's schedules and backups, and returns a function that builds their lists. */
 export function backupsOf({ name: volume, id }, stores, later, most) {
   const schedules = later('backup schedules', all('backup-schedules', {}, costly));
@@ -43,7 +68,7 @@ export function backupsOf({ name: volume, id }, stores, later, most) {
 
 function scheduleList(rows, empty) {
   return list(rows, [
-    ['Schedule of', (row) => [volumeLinks(row.volumes), failed(row.failure), failed(row.drill?.failure)], '.long'],
+    ['Schedule of', (row) => [volumeLinks(row.volumes), row.unnamed > 0 && ` and ${row.unnamed} more`, failed(row.failure), failed(row.drill?.failure)], '.long'],
     ['Store', (row) => row.store ?? 'not offered here', '.wide'],
     ['Every', (row) => row.period],
     ['Last good', (row) => element(row.overdue ? 'span.at-risk' : 'span', {}, time(row.lastGood), row.overdue && ', overdue')],

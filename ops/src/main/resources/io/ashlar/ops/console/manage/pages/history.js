@@ -1,7 +1,7 @@
 /** The pages of jobs and of events. */
 
 import { cancelButton, jobName, jobState } from '../activity.js';
-import { PAGE, costly, get } from '../api.js';
+import { PAGE, clusterState, costly, get } from '../api.js';
 import { filter, list, pager, time, volumeLink } from '../widgets.js';
 
 export async function jobs({ query: { cursor } }) {
@@ -20,6 +20,11 @@ export async function jobs({ query: { cursor } }) {
 
 export function eventList(items) {
   return list(items, [['Time', (event) => time(event.at), '.quiet.time'], ['Event', (event) => event.message, '.long']], 'No events');
+}
+
+export async function recentEvents() {
+  const { events: recent } = await clusterState();
+  return () => ({ title: 'Events', below: eventList(recent.events.toReversed()) });
 }
 
 export async function events({ query: { volume, cursor } }, later) {

@@ -3,7 +3,7 @@ import { use } from '../../servers.js';
 import { bytes, count } from '../../words.js';
 import { remedies } from '../actions/remedies.js';
 import { create } from '../actions/volumes.js';
-import { costly, get, loadToken, token } from '../api.js';
+import { clusterState, costly, loadToken, token } from '../api.js';
 import { buttons, facts, link, list, quiet, section, size, time, volumeLink } from '../widgets.js';
 import { eventList } from './history.js';
 
@@ -25,11 +25,10 @@ export async function overview(_, later) {
 }
 
 async function ofCluster() {
-  const { cluster, failure } = await get('../console/state.json');
-  if (failure) throw Object.assign(new Error(failure), { status: 503 });
-  const { status, explain, unhealthy, outages, servers: { servers } } = cluster;
+  const cluster = await clusterState();
+  const { status, explain, servers: { servers } } = cluster;
   const top = () => ({
-    title: summarize(unhealthy, outages, servers, explain.explanations.length).text,
+    title: summarize(cluster),
     above: [
       problems(explain, remedies),
       explain.more > 0 && quiet(link('#volumes?sort=health', count(explain.more, 'more volume'))),

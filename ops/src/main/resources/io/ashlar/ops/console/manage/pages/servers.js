@@ -12,7 +12,7 @@ export async function servers({ query: { cursor } }) {
     title: 'Servers',
     above: [list(page.items, [
       ['Server', (row) => row.name, '.long'],
-      ['State', (row) => state(row, {})],
+      ['State', state],
       ['Zone', (row) => row.zone, '.wide'],
       ['NBD address', (row) => row.nbd, '.wide'],
       ['Version', (row) => row.version, '.wide'],

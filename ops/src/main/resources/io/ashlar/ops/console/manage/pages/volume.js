@@ -7,24 +7,41 @@ import * as snapshot from '../actions/snapshots.js';
 import * as action from '../actions/volumes.js';
 import { all, costly, get, token } from '../api.js';
 import { commandLine } from '../dialog.js';
+import { anonymous } from '../session.js';
 import { buttons, facts, failed, link, list, quiet, section, size, time, volumeLink } from '../widgets.js';
-import { backupsOf } from './backups.js';
+import { backupsOf, recordedBackups } from './backups.js';
 import { labelsOf, mirrorsOf, stateOf } from './volumes.js';
 
 const MAX_CLONES = 200;
 
+async function read(at) {
+  const [space, placement, publications, snapshots, stores] = await Promise.all([
+    get(`${at}/space`), get(`${at}/placement`), all(`${at}/publications`), all(`${at}/snapshots`), all('backup-stores')]);
+  return { space, placement, publications, snapshots, stores };
+}
+
+/** Takes the same parts from the output of 'volume show', which tells less about hosts and snapshots than the API. */
+async function readAnonymously(name) {
+  const { volume: report, space } = await get(`./volume/${name}`);
+  const publications = report.publications.map((row) => {
+    const target = report.nvme.find((each) => each.name === name && each.host === row.node);
+    return { ...row, nvme: target, nbd: !target && { export: row.export, uris: report.uris.map((uri) => uri.replace(/[^/]*$/, row.export)) } };
+  });
+  const { snapshots } = report;
+  return { space: space ?? { volume: {}, snapshots }, placement: report, publications, snapshots, stores: [], report };
+}
+
 export async function volume({ name }, later) {
   const at = `volumes/${name}`;
-  const [found, space, placement, publications, snapshots, stores] = await Promise.all([
-    get(at), get(`${at}/space`), get(`${at}/placement`), all(`${at}/publications`), all(`${at}/snapshots`), all('backup-stores')]);
+  const [found, { space, placement, publications, snapshots, stores, report }] = await Promise.all([get(at), anonymous ? readAnonymously(name) : read(at)]);
   const group = found.labels['ashlar.io/replication'];
-  const role = group && await get(`replications/${group}`).then((row) => row.role, () => undefined);
-  const isReplica = Boolean(role) && role !== 'primary';
+  const role = group && !anonymous && await get(`replications/${group}`).then((row) => row.role, () => undefined);
+  const isReplica = role ? role !== 'primary' : found.condition.causes.includes('replica');
   const isTroubled = found.health !== 'healthy' || found.condition.causes.length > 0;
-  const diagnosis = isTroubled && !token.prefix && later('diagnosis', get(`${at}/diagnosis`));
+  const diagnosis = (isTroubled || anonymous) && !token.prefix && later('diagnosis', get(`${at}/diagnosis`));
   const clones = space.snapshots.length ? later('clones', costly('volumes', { parent: name, limit: MAX_CLONES })) : undefined;
-  const schedules = later('snapshot schedules', all('snapshot-schedules', {}, costly));
-  const backups = backupsOf(found, stores, later, 5);
+  const schedules = !anonymous && later('snapshot schedules', all('snapshot-schedules', {}, costly));
+  const backups = report ? () => recordedBackups(report) : backupsOf(found, stores, later, 5);
   const ifPrimary = (...actions) => !isReplica && buttons(...actions);
   return () => ({
     title: name,
@@ -32,7 +49,7 @@ export async function volume({ name }, later) {
       found.dependent && action.flatten(name), action.protect(found), !group && !found.deleteProtection && action.remove([found], () => 'volumes')),
     above: [
       element('div.labels.full', {}, labelsOf(found, Infinity)),
-      summary(found, space.volume, group && link(`#replication?prefix=${group}`, `${role ?? 'member'} of ${group}`)),
+      summary(found, space.volume, anonymous ? group : group && link(`#replication?prefix=${group}`, `${role ?? 'member'} of ${group}`)),
       diagnosis ? diagnosis(findings) : found.rewrite && [failed(found.rewrite), buttons(action.endRewrite('finish', name), action.endRewrite('undo', name))],
     ],
     rates: name,
@@ -41,7 +58,7 @@ export async function volume({ name }, later) {
         isReplica ? quiet('Only the primary admits clients. Clone a point instead.') : clients(found, publications, placement)),
       section('Mirrors', false, mirrors(placement.mirrors)),
       section('Snapshots and clones', ifPrimary(snapshot.take([name]), snapshot.schedule([name])),
-        element('div', {}, schedules((rows) => rows.filter((row) => row.volumes.includes(name)).map(scheduleLine))),
+        element('div', {}, schedules && schedules((rows) => rows.filter((row) => row.volumes.includes(name)).map(scheduleLine))),
         clones ? clones((page) => tree(found, snapshots, space.snapshots, page, isReplica)) : quiet('No snapshots')),
       section('Backups', ifPrimary(backup.create([name], stores), backup.schedule([name], stores)), backups()),
     ],
@@ -66,8 +83,8 @@ function summary(found, space, replication) {
 }
 
 function findings({ findings: found, outlook }) {
-  const converted = found.map(({ urgency, description, cause, recovery, advice, since }) => (
-    { urgency: urgency.toUpperCase().replace('-', '_'), what: description, why: cause, doing: recovery, todo: advice, sinceMillis: Date.parse(since) }));
+  const converted = found.map(({ urgency, description, cause, recovery, advice, since, ...rest }) => (
+    { ...rest, urgency: urgency.toUpperCase().replace('-', '_'), what: description, why: cause, doing: recovery, todo: advice, sinceMillis: Date.parse(since) }));
   return problems({ explanations: [{ findings: converted, outlook }] }, remedies);
 }
 

@@ -1,10 +1,12 @@
 import { copies, healthOf, labels } from '../../cells.js';
 import { element } from '../../dom.js';
+import { ratesOf } from '../../rates.js';
 import { bytes } from '../../words.js';
 import * as backup from '../actions/backups.js';
 import * as snapshot from '../actions/snapshots.js';
 import { create, label, purge, remove, undelete } from '../actions/volumes.js';
 import { PAGE, all, costly, get, may } from '../api.js';
+import { anonymous } from '../session.js';
 import { asOf, buttons, choice, filter, list, pager, section, size, time, volumeLink } from '../widgets.js';
 
 /** The ids of the selected volumes. An action takes only those that the page shows. */
@@ -36,8 +38,8 @@ export async function volumes({ query: { search, health, sort, cursor, deletedCu
     search || health || sort
       ? costly('volumes', { search, health, sort: sort ?? 'name', cursor, limit: PAGE })
       : get('volumes', { cursor, limit: PAGE }),
-    all('backup-stores'),
-    get('deleted-volumes', { cursor: deletedCursor, limit: PAGE }),
+    !anonymous && all('backup-stores'),
+    !anonymous && get('deleted-volumes', { cursor: deletedCursor, limit: PAGE }),
   ]);
   return () => {
     const chosen = page.items.filter(({ id }) => selected.has(id));
@@ -57,9 +59,11 @@ export async function volumes({ query: { search, health, sort, cursor, deletedCu
         ['Mirrors', mirrorsOf, '.wide'],
         ['Size', (row) => bytes(row.size), '.number', 'size'],
         ['Data', (row) => size(row.usedBytes), '.number', 'used'],
+        ['Read/s', (row) => bytes(ratesOf(row.name)?.readBytes ?? 0), '.number.wide'],
+        ['Written/s', (row) => bytes(ratesOf(row.name)?.writtenBytes ?? 0), '.number.wide'],
         ['Coordinator', (row) => row.coordinator ?? element('span.quiet', {}, 'idle'), '.wide.short'],
         ['Labels', (row) => element('span.labels', {}, labelsOf(row, 2)), '.wide'],
-      ], search || health || cursor ? 'No volume matches.' : 'There are no volumes yet.'), pager(page), deleted.items.length > 0 && deletedVolumes(deleted)],
+      ], search || health || cursor ? 'No volume matches.' : 'There are no volumes yet.'), pager(page), deleted && deleted.items.length > 0 && deletedVolumes(deleted)],
     };
   };
 }

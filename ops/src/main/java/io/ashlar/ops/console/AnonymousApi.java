@@ -1,0 +1,122 @@
+package io.ashlar.ops.console;
+
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.ops.api.http.Problem;
+import io.ashlar.ops.api.http.Request;
+import io.ashlar.ops.api.http.Responder;
+import io.ashlar.ops.api.http.Response;
+import io.ashlar.ops.api.resource.ApiSettings;
+import io.ashlar.ops.api.resource.JobRunner;
+import io.ashlar.ops.api.resource.Routes;
+import io.ashlar.ops.api.route.Caller;
+import io.ashlar.ops.api.route.Router;
+import io.ashlar.ops.api.route.TokenClient;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
+
+/**
+ * The routes of the management API that {@code ashlar console} serves without a token. Browsers
+ * share each answer for a second. Thread-safe.
+ */
+final class AnonymousApi {
+
+    /**
+     * Anyone who reaches the console can read these. None tells of tokens, jobs, remotes, or the
+     * authentication of hosts.
+     */
+    private static final Set<String> OPERATIONS =
+            Set.of(
+                    "listVolumes",
+                    "getVolume",
+                    "explainVolume",
+                    "listServers",
+                    "getSpace",
+                    "getRates");
+
+    private static final int MAX_CACHED = 16;
+
+    record Result(int status, Content content) {
+        static Result of(Response response) {
+            byte[] body = new byte[response.body().remaining()];
+            response.body().get(body);
+            return new Result(response.status(), new Content("application/json", body));
+        }
+    }
+
+    private final Router router;
+    private final Caller caller;
+    private final Semaphore running = new Semaphore(ClusterWatch.MAX_SEARCHES, true);
+    private final RecentQueries<URI, Result> answers =
+            new RecentQueries<>(
+                    MAX_CACHED,
+                    target -> new CachedQuery<>(() -> Result.of(serve(target)), System::nanoTime));
+
+    AnonymousApi(MetadataClient metadata) {
+        ApiSettings none = new ApiSettings(Optional.empty(), Map.of(), Optional.empty());
+        try (JobRunner unused = new JobRunner(metadata, none)) {
+            router =
+                    new Router(
+                            Routes.byTag(none, unused, List::of).values().stream()
+                                    .flatMap(List::stream)
+                                    .filter(route -> OPERATIONS.contains(route.id()))
+                                    .toList());
+        }
+        caller =
+                new Caller(
+                        Caller.ANONYMOUS,
+                        new TokenClient(metadata, Optional.empty(), Caller.ANONYMOUS),
+                        () -> true);
+    }
+
+    /** Answers a GET request. May block. */
+    Result get(URI target) {
+        return answers.get(target);
+    }
+
+    private Response serve(URI target) {
+        Request request =
+                new Request(
+                        "GET",
+                        target.getRawPath(),
+                        new TreeMap<>(new QueryStringDecoder(target).parameters()),
+                        Map.of(),
+                        ByteBuffer.allocate(0));
+        running.acquireUninterruptibly();
+        try {
+            Reply reply = new Reply();
+            router.serve(request, caller, reply);
+            return reply.response;
+        } catch (StorageException e) {
+            return Problem.of(e.code(), String.valueOf(e.getMessage())).response();
+        } finally {
+            running.release();
+        }
+    }
+
+    private static final class Reply implements Responder {
+        private Response response = Response.NO_CONTENT;
+
+        @Override
+        public void send(Response complete) {
+            response = complete;
+        }
+
+        @Override
+        public void startStream(String mediaType) {
+            throw new IllegalStateException("a stream cannot be cached");
+        }
+
+        @Override
+        public boolean write(String text) {
+            return false;
+        }
+    }
+}
