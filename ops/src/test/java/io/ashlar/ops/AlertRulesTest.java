@@ -1,14 +1,14 @@
 package io.ashlar.ops;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -17,27 +17,21 @@ import org.junit.jupiter.api.Test;
 /** Checks that the alerts are complete. {@code PrometheusIT} checks when they fire. */
 class AlertRulesTest {
     /** The kinds of problems whose alert uses a more specific metric. */
-    private static final Map<String, String> OTHER_METRIC =
-            Map.ofEntries(
-                    Map.entry(Problem.DEGRADED, "AshlarVolumeDegraded"),
-                    Map.entry(Problem.UNAVAILABLE, "AshlarVolumeUnavailable"),
-                    Map.entry(Problem.DEVICE_FULL, "AshlarDeviceFull"),
-                    Map.entry(Problem.DEVICE_HUNG, "AshlarDeviceHangs"),
-                    Map.entry(Problem.PEER_DOWN, "AshlarMetadataPeerDown"),
-                    Map.entry(Problem.WRITES_WAIT, "AshlarWritesWait"),
-                    Map.entry(Problem.UNREACHABLE, "AshlarPeerUnreachable"),
-                    Map.entry(Problem.SLOW_DEVICE, "AshlarDeviceSlow"),
-                    Map.entry(Problem.BACKUP, "AshlarBackupFailing"),
-                    Map.entry(Problem.DRILL, "AshlarRestoreDrillFailing"),
-                    Map.entry(Problem.NO_RUNNER, "AshlarNoRunner"),
-                    Map.entry(Problem.PEERS, "AshlarMetadataPeerDown"),
-                    Map.entry(Problem.MAINTENANCE_EXPIRED, "AshlarMaintenanceExpired"));
-
-    /** The kinds of problems without an alert, and the reasons. */
-    private static final Map<String, String> NO_ALERT =
-            Map.of(
-                    Problem.MAINTENANCE,
-                    "an operator has asked for it, and its expiry has an alert");
+    private static final Set<ProblemKind> OTHER_METRIC =
+            Set.of(
+                    ProblemKind.DEGRADED,
+                    ProblemKind.UNAVAILABLE,
+                    ProblemKind.DEVICE_FULL,
+                    ProblemKind.DEVICE_HUNG,
+                    ProblemKind.PEER_DOWN,
+                    ProblemKind.WRITES_WAIT,
+                    ProblemKind.UNREACHABLE,
+                    ProblemKind.SLOW_DEVICE,
+                    ProblemKind.BACKUP,
+                    ProblemKind.DRILL,
+                    ProblemKind.NO_RUNNER,
+                    ProblemKind.PEERS,
+                    ProblemKind.MAINTENANCE_EXPIRED);
 
     private static String read(String file) throws IOException {
         return Files.readString(Path.of(file));
@@ -54,22 +48,21 @@ class AlertRulesTest {
     @Test
     void everyKindOfProblemHasAnAlertOrAReasonForNone() throws Exception {
         String rules = read("metrics/alerts.yaml");
-        Set<String> covered = new TreeSet<>(NO_ALERT.keySet());
-        for (String kinds : find("ashlar_cluster_problems\\{kind=~?\"([^\"]+)\"", rules)) {
-            covered.addAll(find("([^|]+)", kinds));
+        kindsIn(rules).forEach(id -> assertTrue(ProblemKind.withId(id).isPresent(), id));
+        // An operator has asked for maintenance mode, and its expiry has an alert.
+        for (ProblemKind kind : EnumSet.complementOf(EnumSet.of(ProblemKind.MAINTENANCE))) {
+            List<String> rule = find("(?s)alert: " + kind.alert() + "\n(.*?)annotations:", rules);
+            assertEquals(1, rule.size(), kind::id);
+            assertTrue(
+                    OTHER_METRIC.contains(kind) || kindsIn(rule.getFirst()).contains(kind.id()),
+                    kind::id);
         }
-        OTHER_METRIC.forEach((kind, alert) -> {
-            if (rules.contains("alert: " + alert + "\n")) {
-                covered.add(kind);
-            }
-        });
-        Set<String> kinds = new TreeSet<>();
-        for (Field field : Problem.class.getFields()) {
-            if (field.get(null) instanceof String kind) {
-                kinds.add(kind);
-            }
-        }
-        assertEquals(kinds, covered);
+    }
+
+    private static List<String> kindsIn(String rules) {
+        return find(
+                "([^|]+)",
+                String.join("|", find("ashlar_cluster_problems\\{kind=~?\"([^\"]+)\"", rules)));
     }
 
     @Test

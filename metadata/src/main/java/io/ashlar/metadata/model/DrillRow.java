@@ -3,6 +3,7 @@ package io.ashlar.metadata.model;
 import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.config.ShellWord;
+import io.ashlar.metadata.model.Remedy.Action;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -66,8 +67,8 @@ public record DrillRow(
         String key = task.keyFile().isEmpty() ? "" : " --key " + ShellWord.of(task.keyFile());
         return damage.isEmpty()
                 ? "fix the cause, and run 'ashlar backup drill %s'".formatted(schedule)
-                : "make a new backup with 'ashlar backup run %s', then run 'ashlar backup drill %s', and check the earlier backups with 'ashlar backup verify %s'"
-                        .formatted(schedule, schedule, schedule + key);
+                : "make a new backup with %s, then run 'ashlar backup drill %s', and check the earlier backups with 'ashlar backup verify %s'"
+                        .formatted(Action.RUN_BACKUP.on(schedule), schedule, schedule + key);
     }
 
     /** Returns a copy with this state. */

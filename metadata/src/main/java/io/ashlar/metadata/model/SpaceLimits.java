@@ -3,8 +3,8 @@ package io.ashlar.metadata.model;
 import io.ashlar.common.api.Internal;
 
 /**
- * The levels of free space that limit background work on a device, from the highest to the lowest.
- * The metadata leader and the servers use the same values.
+ * The levels of free space that cause a warning or limit background work on a device, from the
+ * highest to the lowest. The metadata leader and the servers use the same values.
  *
  * @param usableBytes the device's used and free space together
  */
@@ -21,6 +21,11 @@ public record SpaceLimits(long usableBytes) {
     private static final long MIN_HEADROOM = 2L << 20;
 
     private static final long MAX_NEARLY_FULL = 16L << 30;
+
+    /** Returns the free space below which {@code ashlar doctor} warns. */
+    public long lowBytes() {
+        return usableBytes / 10;
+    }
 
     /**
      * Returns the free space that must remain after work that is about to start. It exceeds the

@@ -16,8 +16,7 @@ public record UnreadableRange(VolumeId volume, long offset, long length, boolean
 
     /** Describes the problem and its remedy. */
     public Problem problem(String volumeName) {
-        return new Problem(
-                Problem.UNREADABLE,
+        return ProblemKind.UNREADABLE.of(
                 volumeName,
                 "the %s of volume '%s' cannot finish, because no reachable mirror can read a block in the %s at offset %s: bring back any mirror that is down, or overwrite that range%s"
                         .formatted(

@@ -3,6 +3,7 @@ package io.ashlar.metadata.model;
 import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.model.Remedy.Action;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
@@ -159,32 +160,33 @@ public record VolumeFault(
     public String remedy(String volume) {
         String where = serverNames();
         return switch (kind) {
-            case NO_MIRROR -> "bring back %s, or see 'ashlar explain %s'".formatted(where, volume);
+            case NO_MIRROR ->
+                    "bring back %s, or see %s".formatted(where, Action.EXPLAIN.on(volume));
             case POWER_LOSS ->
                     "bring back %s, or run 'ashlar resume', an override that gives up only unflushed writes"
                             .formatted(where);
             case NO_PARENT, PARENT_STALE ->
-                    "bring back %s, or see 'ashlar explain %s'"
-                            .formatted(where, subject.split("@", 2)[0]);
+                    "bring back %s, or see %s"
+                            .formatted(where, Action.EXPLAIN.on(subject.split("@", 2)[0]));
             case NO_KEY -> "add the key to the servers' --master-key file, and reload them";
             case REWRITE -> "see 'ashlar rewrite list'";
             case UNREADABLE_BLOCK ->
                     "bring back any mirror that is down, or overwrite that data from a backup or a replica";
             case PARENT_DAMAGED ->
-                    "bring back any mirror that is down, or overwrite that data in the clone and run 'ashlar volume flatten %s'"
-                            .formatted(volume);
+                    "bring back any mirror that is down, or overwrite that data in the clone and run %s"
+                            .formatted(Action.FLATTEN.on(volume));
             case SNAPSHOT_DAMAGED ->
                     "bring back any mirror that is down, or delete the damaged snapshots or let them expire";
             case NO_PRIMARY ->
                     "run 'ashlar replication promote %s' on the cluster that is to serve it"
                             .formatted(subject);
             case REPLICA -> "use one of its snapshots, or promote the group";
-            case DEVICE_FULL, TOO_FEW_COPIES -> "see 'ashlar explain " + volume + "'";
+            case DEVICE_FULL, TOO_FEW_COPIES -> "see " + Action.EXPLAIN.on(volume);
             case WAITS_FOR_DEVICE, HUNG ->
                     "check the disk, and stop " + where + " if the disk does not recover";
             case PARENT_OVERRIDDEN ->
-                    "run 'ashlar volume flatten %s', which fails if an inherited block is lost"
-                            .formatted(volume);
+                    "run %s, which fails if an inherited block is lost"
+                            .formatted(Action.FLATTEN.on(volume));
             case UNREPORTED, WRITES_UNREPORTED ->
                     "wait a few seconds, and upgrade " + where + " if this lasts";
             case SUSPECT -> "wait for its resync";
@@ -195,8 +197,7 @@ public record VolumeFault(
 
     /** Describes a fault about lost blocks as a problem. */
     public Problem asUnreadable(String volume) {
-        return new Problem(
-                Problem.UNREADABLE,
+        return ProblemKind.UNREADABLE.of(
                 volume,
                 "volume '%s' has damaged data: %s; %s".formatted(volume, cause(), remedy(volume)));
     }

@@ -19,6 +19,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.periodic.CopyWatch;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -69,7 +70,7 @@ class CopyWatchTest {
         return Reader.problems(
                         catalog.tables(), new Observed(watch.addTo(reports), Set.of(), Map.of()))
                 .stream()
-                .filter(problem -> problem.kind().equals(Problem.COPY_STALLED))
+                .filter(problem -> problem.kind().equals(ProblemKind.COPY_STALLED.id()))
                 .map(Problem::message)
                 .toList();
     }

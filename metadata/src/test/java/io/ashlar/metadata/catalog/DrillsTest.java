@@ -28,6 +28,7 @@ import io.ashlar.metadata.model.MaintenanceWindow;
 import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.Role;
@@ -175,7 +176,7 @@ class DrillsTest {
 
     private String problem() {
         return status().problems().stream()
-                .filter(problem -> problem.kind().equals(Problem.DRILL))
+                .filter(problem -> problem.kind().equals(ProblemKind.DRILL.id()))
                 .map(Problem::message)
                 .collect(Collectors.joining());
     }

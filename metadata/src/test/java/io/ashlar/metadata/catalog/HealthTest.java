@@ -31,6 +31,7 @@ import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MaintenanceWindow;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.Verdict;
 import io.ashlar.metadata.model.VolumeCondition;
@@ -262,7 +263,7 @@ class HealthTest {
         assertEquals(2, fault.mirrors().size(), "one for each extent");
         assertEquals(Optional.empty(), condition(db).tolerance());
         assertEquals(List.of("db"), listed(VolumeState.UNAVAILABLE));
-        assertEquals(List.of("db"), problems(Problem.UNAVAILABLE));
+        assertEquals(List.of("db"), problems(ProblemKind.UNAVAILABLE.id()));
         assertEquals(List.of(), toTakeOver(), "the takeover would wait");
     }
 
@@ -346,7 +347,7 @@ class HealthTest {
         VolumeFault fault = condition(leaf).outage().orElseThrow();
         assertEquals(List.of(Kind.NO_PARENT, "base@s"), List.of(fault.kind(), fault.subject()));
         assertEquals(List.of("base", "leaf", "middle"), listed(VolumeState.UNAVAILABLE));
-        assertEquals(List.of("base", "leaf", "middle"), problems(Problem.UNAVAILABLE));
+        assertEquals(List.of("base", "leaf", "middle"), problems(ProblemKind.UNAVAILABLE.id()));
     }
 
     @Test
@@ -381,11 +382,13 @@ class HealthTest {
 
         assertEquals(
                 new FailureTolerance(0, 0, Limit.KEY, List.of(server(3)), 0), tolerance(secret));
-        assertEquals(List.of(server(1).name(), server(2).name()), problems(Problem.KEY_MISSING));
+        assertEquals(
+                List.of(server(1).name(), server(2).name()),
+                problems(ProblemKind.KEY_MISSING.id()));
 
         keys(3, Set.of());
         assertEquals(List.of(Kind.NO_KEY), faults(secret));
-        assertEquals(List.of("secret"), problems(Problem.UNAVAILABLE));
+        assertEquals(List.of("secret"), problems(ProblemKind.UNAVAILABLE.id()));
 
         submit(new Command.DeleteVolume("secret", true));
         assertEquals(List.of(), status().problems());
@@ -399,7 +402,7 @@ class HealthTest {
         assertEquals(
                 List.of(Verdict.YES, Verdict.NO),
                 List.of(condition(db).readable(), condition(db).writable()));
-        assertEquals(List.of(server(2) + ":/disk/2"), problems(Problem.DEVICE_FULL));
+        assertEquals(List.of(server(2) + ":/disk/2"), problems(ProblemKind.DEVICE_FULL.id()));
         assertEquals(new Answer.Outages(0, 1), catalog.ask(new Query.CountOutages()));
     }
 
@@ -444,7 +447,7 @@ class HealthTest {
         assertEquals(List.of(Kind.HUNG), faults(db));
         assertEquals(1, tolerance(db).reads());
         assertEquals(List.of(Kind.WAITS_FOR_DEVICE, Kind.HUNG), faults(strict));
-        assertEquals(List.of(server(1).name()), problems(Problem.DEVICE_HUNG));
+        assertEquals(List.of(server(1).name()), problems(ProblemKind.DEVICE_HUNG.id()));
         assertEquals(List.of("db", "strict"), problems(Problem.DEGRADED));
     }
 
@@ -518,7 +521,7 @@ class HealthTest {
         assertEquals(
                 List.of("m3"),
                 status.problems().stream()
-                        .filter(p -> p.kind().equals(Problem.PEER_DOWN))
+                        .filter(p -> p.kind().equals(ProblemKind.PEER_DOWN.id()))
                         .map(Problem::subject)
                         .toList());
     }

@@ -29,6 +29,7 @@ import io.ashlar.metadata.model.NvmePaths;
 import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.PathCondition;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
@@ -219,7 +220,10 @@ class HostPathsTest {
 
     private List<Problem> problems() {
         Set<String> kinds =
-                Set.of(Problem.HOST_PATHS, Problem.HOST_UNAUTHENTICATED, Problem.LAST_PATH);
+                Set.of(
+                        ProblemKind.HOST_PATHS.id(),
+                        ProblemKind.HOST_UNAUTHENTICATED.id(),
+                        ProblemKind.LAST_PATH.id());
         return ((Answer.Status) ask(new Query.ShowStatus()))
                 .problems().stream().filter(problem -> kinds.contains(problem.kind())).toList();
     }
@@ -268,7 +272,7 @@ class HostPathsTest {
         pass(PathLedger.SEARCH_INTERVAL.plusSeconds(1));
         assertEquals("DEGRADED: LIVE LIVE MISSING", paths());
         assertProblem(
-                Problem.HOST_PATHS,
+                ProblemKind.HOST_PATHS.id(),
                 HOST + " has 2 of 3 paths to 'db'",
                 "connect-all -t tcp -a 10.0.0.3 -s 4420");
         assertEquals(1, health().missingPaths());
@@ -301,7 +305,7 @@ class HostPathsTest {
         accepted(drain(4));
         pass(GRACE);
         assertEquals("DEGRADED: LIVE LIVE MISSING OBSOLETE", paths());
-        assertProblem(Problem.HOST_PATHS, "not connected to server-3");
+        assertProblem(ProblemKind.HOST_PATHS.id(), "not connected to server-3");
     }
 
     @Test
@@ -408,7 +412,7 @@ class HostPathsTest {
         assertEquals(
                 List.of("server-1", "server-4"),
                 problems().stream()
-                        .filter(problem -> problem.kind().equals(Problem.LAST_PATH))
+                        .filter(problem -> problem.kind().equals(ProblemKind.LAST_PATH.id()))
                         .map(Problem::subject)
                         .toList());
         connect(1, 2, 3, 4);
@@ -456,7 +460,9 @@ class HostPathsTest {
         pass(GRACE);
         assertEquals("LOST: MISSING MISSING MISSING", paths());
         assertProblem(
-                Problem.HOST_PATHS, "0 of 3 paths", "ashlar volume unpublish db --host " + HOST);
+                ProblemKind.HOST_PATHS.id(),
+                "0 of 3 paths",
+                "ashlar volume unpublish db --host " + HOST);
         accepted(new Command.UnpublishVolume("db", HOST, 0));
         assertEquals(List.of(), problems());
         accepted(new Command.PublishVolume("db", HOST, false, true));
@@ -528,7 +534,7 @@ class HostPathsTest {
         assertEquals(List.of(), problems());
         connections.put(2, List.of(new NvmeConnection(key(), true, false, true)));
         report();
-        assertProblem(Problem.HOST_UNAUTHENTICATED, HOST, "'db' through server-2 without");
+        assertProblem(ProblemKind.HOST_UNAUTHENTICATED.id(), HOST, "'db' through server-2 without");
         assertEquals(1, health().unauthenticatedPaths());
     }
 

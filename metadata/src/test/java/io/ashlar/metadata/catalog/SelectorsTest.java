@@ -21,6 +21,7 @@ import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.RewriteRow;
@@ -107,8 +108,8 @@ class SelectorsTest {
                                 Set.of(
                                                 Problem.BACKUP,
                                                 Problem.SCHEDULE,
-                                                Problem.SELECTOR_BLOCKED,
-                                                Problem.SELECTOR_FAILING)
+                                                ProblemKind.SELECTOR_BLOCKED.id(),
+                                                ProblemKind.SELECTOR_FAILING.id())
                                         .contains(problem.kind()))
                         .toList();
     }
@@ -292,7 +293,7 @@ class SelectorsTest {
         set(GOLD, BACKUPS);
         VolumeId db = create("db", Map.of("tier", "gold", Labels.RESTORING, "1"));
         settle();
-        assertOneProblem(Problem.SELECTOR_BLOCKED, "a restore has not finished");
+        assertOneProblem(ProblemKind.SELECTOR_BLOCKED.id(), "a restore has not finished");
 
         UUID attempt = new UUID(1, 1);
         cluster.accepted(
@@ -327,7 +328,7 @@ class SelectorsTest {
         set(GOLD, BACKUPS);
         assertEquals(List.of(), jobs(db));
         assertOneProblem(
-                Problem.SELECTOR_BLOCKED,
+                ProblemKind.SELECTOR_BLOCKED.id(),
                 "backups to /store for volume 'db': the backups of an encrypted");
 
         set(
@@ -348,7 +349,7 @@ class SelectorsTest {
 
         set(GOLD, ScheduleSettings.ofSnapshots(HOURLY, 49));
         assertEquals(2, tables.schedules().rows().getFirst().keep());
-        assertOneProblem(Problem.SELECTOR_BLOCKED, "lower a --keep");
+        assertOneProblem(ProblemKind.SELECTOR_BLOCKED.id(), "lower a --keep");
 
         cluster.accepted(new Command.SetSchedule(List.of("db"), DAILY.every(), 0, 199));
         settle();
@@ -362,7 +363,7 @@ class SelectorsTest {
         set(GOLD, ScheduleSettings.ofSnapshots(HOURLY, 100));
         set(GOLD, ScheduleSettings.ofSnapshots(DAILY, 100));
         set(GOLD, ScheduleSettings.ofSnapshots(HOURLY, 200));
-        assertOneProblem(Problem.SELECTOR_BLOCKED, "lower a --keep");
+        assertOneProblem(ProblemKind.SELECTOR_BLOCKED.id(), "lower a --keep");
 
         set(GOLD, ScheduleSettings.ofSnapshots(DAILY, 10));
 
@@ -378,12 +379,13 @@ class SelectorsTest {
         List.of("a", "b", "c").forEach(name -> create(name, GOLD));
 
         set(GOLD, BACKUPS);
-        assertOneProblem(Problem.SELECTOR_BLOCKED, "2 volumes (b, c): a cluster has at most 20000");
+        assertOneProblem(
+                ProblemKind.SELECTOR_BLOCKED.id(), "2 volumes (b, c): a cluster has at most 20000");
         cluster.refused(ErrorCode.INVALID, ApiCluster.job("b"));
 
         cluster.accepted(new Command.DeleteVolume("a", false));
         settle();
-        assertOneProblem(Problem.SELECTOR_BLOCKED, "volume 'c'");
+        assertOneProblem(ProblemKind.SELECTOR_BLOCKED.id(), "volume 'c'");
     }
 
     @Test
@@ -395,7 +397,7 @@ class SelectorsTest {
         runAllJobs("/store is not mounted");
         assertEquals(1, events(NewsKind.BACKUP_FAILED));
         assertOneProblem(
-                Problem.SELECTOR_FAILING,
+                ProblemKind.SELECTOR_FAILING.id(),
                 "5 volumes (v0, v1, v2, ...); for example, the scheduled backup of volume 'v0' to /store failed: /store is not mounted");
         assertEquals(
                 List.of("v4"),
@@ -447,7 +449,7 @@ class SelectorsTest {
         new Schedules().due(tables, Map.of(), late, 0).forEach(cluster::accepted);
 
         assertEquals(1, tables.snapshots().rows().size());
-        assertOneProblem(Problem.SELECTOR_FAILING, "has a quota of 1 snapshots");
+        assertOneProblem(ProblemKind.SELECTOR_FAILING.id(), "has a quota of 1 snapshots");
         assertEquals(1, events(NewsKind.SCHEDULE_FAILED));
     }
 

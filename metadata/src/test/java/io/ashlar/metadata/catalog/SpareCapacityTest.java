@@ -8,6 +8,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.VolumePolicy;
 import java.time.Duration;
 import java.util.HashSet;
@@ -34,7 +35,8 @@ class SpareCapacityTest {
     private static List<Problem> warnings(ThinCluster cluster) {
         return ((Answer.Status) cluster.catalog.ask(new Query.ShowStatus()))
                 .problems().stream()
-                        .filter(problem -> problem.kind().equals(Problem.NO_SPARE_CAPACITY))
+                        .filter(problem ->
+                                problem.kind().equals(ProblemKind.NO_SPARE_CAPACITY.id()))
                         .toList();
     }
 

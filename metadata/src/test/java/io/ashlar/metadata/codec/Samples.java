@@ -82,6 +82,7 @@ import io.ashlar.metadata.model.OverrideRecord;
 import io.ashlar.metadata.model.PathCondition;
 import io.ashlar.metadata.model.PrefixUsage;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.PublishedSubsystem;
 import io.ashlar.metadata.model.Quota;
@@ -1416,7 +1417,7 @@ public final class Samples {
                                 true)),
                 new Reply.Answered(
                         new Answer.ScheduleProblems(
-                                List.of(new Problem(Problem.SELECTOR_BLOCKED, "db", "why")))),
+                                List.of(ProblemKind.SELECTOR_BLOCKED.of("db", "why")))),
                 new Reply.Answered(
                         new Answer.TablePart(
                                 List.of(

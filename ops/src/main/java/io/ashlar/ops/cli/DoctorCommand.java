@@ -6,7 +6,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query.ListServers;
 import io.ashlar.metadata.api.Query.ShowStatus;
-import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.metadata.raft.PeerSurvey;
 import io.ashlar.ops.cli.session.Session;
@@ -91,7 +91,8 @@ final class DoctorCommand implements Callable<Integer> {
             boolean namesPeer =
                     problems.stream().anyMatch(problem -> problem.kind().equals("metadata"));
             StatusReport.of(state.status()).problems().stream()
-                    .filter(problem -> !namesPeer || !problem.kind().equals(Problem.PEER_DOWN))
+                    .filter(problem ->
+                            !namesPeer || !problem.kind().equals(ProblemKind.PEER_DOWN.id()))
                     .filter(problem ->
                             problems.stream()
                                     .noneMatch(known ->

@@ -5,6 +5,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.raft.AddressChange;
 import io.ashlar.metadata.raft.Membership;
 import io.ashlar.metadata.raft.PeerAddress;
@@ -187,7 +188,7 @@ final class MetadataCommand implements Runnable {
 
     private static List<Problem> problems(Object peer, Strength group) {
         return group.risk().stream()
-                .map(risk -> new Problem(Problem.PEERS, peer.toString(), risk))
+                .map(risk -> ProblemKind.PEERS.of(peer.toString(), risk))
                 .toList();
     }
 

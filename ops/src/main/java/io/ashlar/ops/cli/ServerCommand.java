@@ -20,6 +20,7 @@ import io.ashlar.metadata.api.Command.DrainServer;
 import io.ashlar.metadata.api.Query.ListServers;
 import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.ops.action.server.MirrorMoves;
 import io.ashlar.ops.action.server.ServerRetirement;
 import io.ashlar.ops.cli.session.Session;
@@ -386,7 +387,8 @@ final class ServerCommand implements Runnable {
         try {
             return servers().problems().stream()
                     .filter(problem ->
-                            Set.of(Problem.STUCK, Problem.LAST_PATH).contains(problem.kind()))
+                            Set.of(ProblemKind.STUCK.id(), ProblemKind.LAST_PATH.id())
+                                    .contains(problem.kind()))
                     .filter(problem -> problem.subject().equals(server))
                     .toList();
         } catch (StorageException e) {

@@ -8,7 +8,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.NewsRow;
-import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.ops.action.SpaceQueries;
 import io.ashlar.ops.cluster.Answers;
@@ -59,8 +59,8 @@ public final class ClusterWatch {
     private record Faults(
             int serversAlive, long devicesOnline, boolean degraded, boolean full, boolean waiting) {
 
-        private static boolean has(Answer.Status status, String kind) {
-            return status.problems().stream().anyMatch(problem -> problem.kind().equals(kind));
+        private static boolean has(Answer.Status status, ProblemKind kind) {
+            return status.problems().stream().anyMatch(problem -> problem.is(kind));
         }
 
         static Faults of(Answer.Status status, Answer.Servers servers) {
@@ -69,8 +69,8 @@ public final class ClusterWatch {
                     servers.devices().stream()
                             .filter(device -> device.state() == DeviceState.ONLINE)
                             .count(),
-                    status.extentsBelowPolicy() > 0 || has(status, Problem.UNAVAILABLE),
-                    has(status, Problem.DEVICE_FULL),
+                    status.extentsBelowPolicy() > 0 || has(status, ProblemKind.UNAVAILABLE),
+                    has(status, ProblemKind.DEVICE_FULL),
                     !Overview.waiting(status).isEmpty());
         }
     }
@@ -128,9 +128,11 @@ public final class ClusterWatch {
                                         () -> findDegraded(known), DegradedVolumes::read, clock));
     }
 
-    MetadataClient metadata() { return metadata; }
+    MetadataClient metadata() {
+        return metadata;
+    }
 
-private static Content shown(State state) {
+    private static Content shown(State state) {
         return Content.json(Json.line(state));
     }
 

@@ -3,13 +3,14 @@ package io.ashlar.ops.doctor;
 import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.HostPort;
-import io.ashlar.common.config.ShellWord;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
+import io.ashlar.metadata.model.Remedy.Action;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
+import io.ashlar.metadata.model.SpaceLimits;
 import io.ashlar.ops.report.ClusterVersions;
 import io.ashlar.ops.report.Warning;
 import java.util.ArrayList;
@@ -19,9 +20,6 @@ import java.util.function.Predicate;
 
 /** Checks the devices, versions and ports of the cluster's servers from this machine. */
 public final class ClusterCheck {
-
-    /** Warn when less than one tenth of a device's usable space is free. */
-    private static final int LOW_SPACE_DIVISOR = 10;
 
     private final Answer.Servers cluster;
     private final List<Warning> found = new ArrayList<>();
@@ -59,14 +57,16 @@ public final class ClusterCheck {
                     new Warning(
                             "disk",
                             name,
-                            "device %s has failed: replace the disk and restart the server, or run 'ashlar device remove %s %s' if it is permanently gone"
+                            "device %s has failed: replace the disk and restart the server, or run %s if it is permanently gone"
                                     .formatted(
-                                            name, device.server(), ShellWord.of(device.path()))));
+                                            name,
+                                            Action.REMOVE_DEVICE.on(
+                                                    device.server(), device.path()))));
         }
         for (ServerReport report : cluster.reports().values()) {
             for (ServerReport.DeviceSpace space : report.devices()) {
                 if (space.device().equals(device.id())
-                        && space.freeBytes() < space.usableBytes() / LOW_SPACE_DIVISOR) {
+                        && space.freeBytes() < new SpaceLimits(space.usableBytes()).lowBytes()) {
                     found.add(
                             new Warning(
                                     "disk",
@@ -94,8 +94,8 @@ public final class ClusterCheck {
                     new Warning(
                             "server",
                             server.id().name(),
-                            "server %s is down: run 'ashlar explain %s' to see the impact"
-                                    .formatted(server.id(), server.id())));
+                            "server %s is down: run %s to see the impact"
+                                    .formatted(server.id(), Action.EXPLAIN.on(server.id()))));
             return;
         }
         List<HostPort> addresses =

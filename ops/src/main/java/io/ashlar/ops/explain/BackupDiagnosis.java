@@ -1,6 +1,9 @@
 package io.ashlar.ops.explain;
 
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
+import io.ashlar.metadata.model.Remedy;
+import io.ashlar.metadata.model.Remedy.Action;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,17 +24,17 @@ final class BackupDiagnosis {
      */
     static Optional<Explanation> of(List<Problem> problems) {
         List<Finding> findings = new ArrayList<>();
-        ofKind(problems, Problem.NO_RUNNER)
-                .forEach(_ ->
+        ofKind(problems, ProblemKind.NO_RUNNER)
+                .forEach(problem ->
                         findings.add(
                                 new Finding(
-                                        Urgency.NOTICE,
+                                        Urgency.of(problem),
                                         "scheduled backups are not running",
                                         "no runner is alive",
                                         "Backups that are due start as soon as a runner is"
                                                 + " available.",
                                         "Start 'ashlar runner' on at least one machine.")));
-        List<Problem> failing = ofKind(problems, Problem.BACKUP);
+        List<Problem> failing = ofKind(problems, ProblemKind.BACKUP);
         if (!failing.isEmpty()) {
             List<String> volumes = failing.stream().map(Problem::subject).distinct().toList();
             findings.add(
@@ -42,7 +45,7 @@ final class BackupDiagnosis {
                             failing.getFirst(),
                             volumes));
         }
-        List<Problem> drills = ofKind(problems, Problem.DRILL);
+        List<Problem> drills = ofKind(problems, ProblemKind.DRILL);
         if (!drills.isEmpty()) {
             List<String> volumes = drills.stream().map(Problem::subject).distinct().toList();
             findings.add(
@@ -62,13 +65,13 @@ final class BackupDiagnosis {
         List<Problem> own =
                 problems.stream().filter(problem -> problem.subject().equals(volume)).toList();
         return Stream.concat(
-                        ofKind(own, Problem.BACKUP).stream()
+                        ofKind(own, ProblemKind.BACKUP).stream()
                                 .map(problem ->
                                         finding(
                                                 "its scheduled backup fails or is overdue",
                                                 problem,
                                                 List.of(volume))),
-                        ofKind(own, Problem.DRILL).stream()
+                        ofKind(own, ProblemKind.DRILL).stream()
                                 .map(problem ->
                                         drill("its restore drill fails or is overdue", problem)))
                 .toList();
@@ -77,7 +80,7 @@ final class BackupDiagnosis {
     /** The problem's message has the remedy for its cause. */
     private static Finding drill(String what, Problem cause) {
         return new Finding(
-                Urgency.NOTICE,
+                Urgency.of(cause),
                 what,
                 cause.message(),
                 "The backup may not be restorable. This notice ends when a drill succeeds.",
@@ -85,13 +88,10 @@ final class BackupDiagnosis {
     }
 
     private static Finding finding(String what, Problem cause, List<String> volumes) {
-        List<String> retries =
-                volumes.stream()
-                        .limit(MAX_COMMANDS)
-                        .map("'ashlar backup run %s'"::formatted)
-                        .toList();
+        List<Remedy> retries =
+                volumes.stream().limit(MAX_COMMANDS).map(Action.RUN_BACKUP::on).toList();
         return new Finding(
-                Urgency.NOTICE,
+                Urgency.of(cause),
                 what,
                 cause.message(),
                 RETRIED,
@@ -100,7 +100,7 @@ final class BackupDiagnosis {
                         + ".");
     }
 
-    private static List<Problem> ofKind(List<Problem> problems, String kind) {
-        return problems.stream().filter(problem -> problem.kind().equals(kind)).toList();
+    private static List<Problem> ofKind(List<Problem> problems, ProblemKind kind) {
+        return problems.stream().filter(problem -> problem.is(kind)).toList();
     }
 }

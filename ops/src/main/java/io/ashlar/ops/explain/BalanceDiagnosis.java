@@ -56,9 +56,7 @@ final class BalanceDiagnosis {
                                         : ""));
             }
         }
-        balance.problems()
-                .forEach(problem ->
-                        findings.add(new Finding(Urgency.NOTICE, problem.message(), "", "", "")));
+        balance.problems().forEach(problem -> findings.add(ProblemFindings.finding(problem)));
         return findings.isEmpty()
                 ? Optional.empty()
                 : Optional.of(Explanation.of("balancer", findings, ""));

@@ -4,6 +4,7 @@ import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.Remedy.Action;
 import io.ashlar.metadata.model.Verdict;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeFault;
@@ -203,8 +204,10 @@ final class CauseFindings {
                                             where),
                             "--min-copies forbids acknowledging a write on fewer copies",
                             "Reads continue. Writes resume when enough mirrors are in sync.",
-                            "Bring back the missing mirrors, or accept the risk with 'ashlar volume set %s --min-copies %d'."
-                                    .formatted(view.volume().name(), condition.usable()));
+                            "Bring back the missing mirrors, or accept the risk with %s."
+                                    .formatted(
+                                            Action.SET_MIN_COPIES.on(
+                                                    view.volume().name(), condition.usable())));
             case Cause.NoPlace() -> noPlace(extents, where);
         };
     }

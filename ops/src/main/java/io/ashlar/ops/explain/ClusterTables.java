@@ -9,6 +9,7 @@ import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
@@ -88,7 +89,7 @@ public record ClusterTables(
 
     private Optional<Problem> fullProblem(DeviceId device) {
         return problems.stream()
-                .filter(problem -> problem.kind().equals(Problem.DEVICE_FULL))
+                .filter(problem -> problem.is(ProblemKind.DEVICE_FULL))
                 .filter(problem ->
                         Optional.ofNullable(devices.get(device))
                                 .filter(row ->

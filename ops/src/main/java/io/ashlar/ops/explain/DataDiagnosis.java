@@ -1,5 +1,6 @@
 package io.ashlar.ops.explain;
 
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeView;
@@ -24,7 +25,7 @@ final class DataDiagnosis {
         if (fault.kind() == VolumeFault.Kind.UNREADABLE_BLOCK && replica) {
             return List.of(
                     new Finding(
-                            Urgency.AT_RISK,
+                            Urgency.of(ProblemKind.REPLICA_DAMAGED),
                             "a block is unreadable",
                             fault.cause(),
                             "The next transfer fetches it again.",
@@ -40,7 +41,7 @@ final class DataDiagnosis {
             case NO_PRIMARY ->
                     List.of(
                             new Finding(
-                                    Urgency.STOPPED,
+                                    Urgency.of(ProblemKind.NO_PRIMARY),
                                     "clients are refused on both clusters",
                                     fault.cause(),
                                     "",

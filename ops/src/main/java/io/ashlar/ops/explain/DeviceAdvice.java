@@ -1,8 +1,9 @@
 package io.ashlar.ops.explain;
 
-import io.ashlar.common.config.ShellWord;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.model.Remedy;
+import io.ashlar.metadata.model.Remedy.Action;
 
 /**
  * Says what an operator can do about a device. Each step leads to the next, until it is removed.
@@ -20,14 +21,14 @@ final class DeviceAdvice {
         return cluster.draining(device)
                 ? ""
                 : "The disk has already been replaced. To rebuild its mirrors now, run %s."
-                        .formatted(command("drain", server, device, cluster));
+                        .formatted(remedy(Action.DRAIN_DEVICE, server, device, cluster));
     }
 
     static String slow(ServerId server, DeviceId device, ClusterTables cluster) {
         return cluster.draining(device)
                 ? "When it is empty, replace its disk, and restart %s.".formatted(server)
                 : "Check its disk. To move its mirrors away, run %s."
-                        .formatted(command("drain", server, device, cluster));
+                        .formatted(remedy(Action.DRAIN_DEVICE, server, device, cluster));
     }
 
     /** For a working device whose drain has ended. */
@@ -35,17 +36,16 @@ final class DeviceAdvice {
         return "Restart %s without it, and run %s. To keep it, run %s."
                 .formatted(
                         server,
-                        command("remove", server, device, cluster),
-                        command("undrain", server, device, cluster));
+                        remedy(Action.REMOVE_DEVICE, server, device, cluster),
+                        remedy(Action.UNDRAIN_DEVICE, server, device, cluster));
     }
 
-    /** Quotes a command. It names the device by its id if another device has the same path. */
-    static String command(String verb, ServerId server, DeviceId device, ClusterTables cluster) {
+    /** Names the device by its id if another device has the same path. */
+    static Remedy remedy(Action action, ServerId server, DeviceId device, ClusterTables cluster) {
         String path = cluster.path(device);
         boolean shared =
                 cluster.devicesOf(server).stream()
                         .anyMatch(other -> !other.id().equals(device) && other.path().equals(path));
-        return "'ashlar device %s %s %s'"
-                .formatted(verb, server, shared ? device : ShellWord.of(path));
+        return action.on(server, shared ? device : path);
     }
 }

@@ -1,5 +1,9 @@
 package io.ashlar.ops.explain;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.ashlar.common.api.Internal;
+import io.ashlar.metadata.model.Remedy;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -22,6 +26,13 @@ public record Finding(
     /** Creates a finding with an unknown start time. */
     Finding(Urgency urgency, String what, String why, String doing, String todo) {
         this(urgency, what, why, doing, todo, Optional.empty());
+    }
+
+    /** The actions that it advises. */
+    @Internal
+    @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+    public List<Remedy> remedies() {
+        return Remedy.allIn(what + " " + todo);
     }
 
     /** A copy with the given start time. */

@@ -2,6 +2,7 @@ package io.ashlar.ops.explain;
 
 import io.ashlar.metadata.model.HostPaths;
 import io.ashlar.metadata.model.PathCondition;
+import io.ashlar.metadata.model.ProblemKind;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -45,7 +46,7 @@ final class HostDiagnosis {
                                 .formatted(host.host(), live, host.wanted(), host.name()),
                         "it is not connected to " + servers(missing),
                         "Maintenance mode and drains refuse to take its last path.",
-                        sentence(advice)));
+                        Count.sentence(advice)));
     }
 
     private static Optional<Finding> unauthenticated(HostPaths host) {
@@ -53,16 +54,12 @@ final class HostDiagnosis {
                 .filter(paths -> !paths.isEmpty())
                 .map(paths ->
                         new Finding(
-                                Urgency.AT_RISK,
+                                Urgency.of(ProblemKind.HOST_UNAUTHENTICATED),
                                 "NVMe host %s is connected to %s without authentication"
                                         .formatted(host.host(), host.name()),
                                 "it had connected before its secret was added on " + servers(paths),
                                 "A controller without the secret works until it reconnects, and is removed then.",
-                                sentence(HostPaths.authenticationAdvice())));
-    }
-
-    private static String sentence(String advice) {
-        return Character.toUpperCase(advice.charAt(0)) + advice.substring(1) + ".";
+                                Count.sentence(HostPaths.authenticationAdvice())));
     }
 
     private static String servers(List<PathCondition> paths) {

@@ -8,6 +8,7 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeReference;
@@ -114,8 +115,7 @@ public record Overview(
         // The peers' own answers say more than the leader knows of them.
         List<Problem> problems =
                 status.problems().stream()
-                        .filter(problem ->
-                                group.isEmpty() || !problem.kind().equals(Problem.PEER_DOWN))
+                        .filter(problem -> group.isEmpty() || !problem.is(ProblemKind.PEER_DOWN))
                         .toList();
         List<Explanation> troubles =
                 new ArrayList<>(ClusterDiagnosis.of(cluster.with(problems), views, conditions));
@@ -158,7 +158,7 @@ public record Overview(
     /** Returns the first degraded volumes that are kept only for clones, and so are in no list. */
     private static Stream<VolumeId> degradedWithoutName(Answer.Status status) {
         return status.problems().stream()
-                .filter(problem -> problem.kind().equals(Problem.DEGRADED))
+                .filter(problem -> problem.is(ProblemKind.DEGRADED))
                 .flatMap(problem -> VolumeReference.parse(problem.subject()).stream())
                 .map(VolumeReference::id);
     }
@@ -185,7 +185,7 @@ public record Overview(
     /** Returns the names of the first volumes whose writes wait for more in-sync mirrors. */
     public static Set<String> waiting(Answer.Status status) {
         return status.problems().stream()
-                .filter(problem -> problem.kind().equals(Problem.WRITES_WAIT))
+                .filter(problem -> problem.is(ProblemKind.WRITES_WAIT))
                 .map(Problem::subject)
                 .collect(Collectors.toSet());
     }

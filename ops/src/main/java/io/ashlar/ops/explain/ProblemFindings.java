@@ -2,10 +2,9 @@ package io.ashlar.ops.explain;
 
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Turns the leader's problems into findings, unless a diagnosis has a more detailed finding for
@@ -14,52 +13,14 @@ import java.util.Set;
  */
 final class ProblemFindings {
 
-    private static final Set<String> DIAGNOSED =
-            Set.of(
-                    Problem.DEGRADED,
-                    Problem.UNAVAILABLE,
-                    Problem.WRITES_WAIT,
-                    Problem.SLOW_DEVICE,
-                    Problem.DEVICE_FULL,
-                    Problem.WAITS_FOR_SPACE,
-                    Problem.REWRITE_INTERRUPTED,
-                    Problem.BACKUP,
-                    Problem.DRILL,
-                    Problem.NO_RUNNER,
-                    Problem.DEVICE_STUCK);
-
-    /** The kinds whose subject is a server. */
-    private static final Map<String, Urgency> OF_SERVERS =
-            Map.of(
-                    Problem.UNREACHABLE,
-                    Urgency.DEGRADED,
-                    Problem.DEVICE_HUNG,
-                    Urgency.AT_RISK,
-                    Problem.KEY_MISSING,
-                    Urgency.AT_RISK,
-                    Problem.LAST_PATH,
-                    Urgency.AT_RISK,
-                    Problem.STUCK,
-                    Urgency.NOTICE,
-                    Problem.MAINTENANCE,
-                    Urgency.NOTICE,
-                    Problem.MAINTENANCE_EXPIRED,
-                    Urgency.NOTICE);
-
-    /** The other kinds that are more urgent than a notice. */
-    private static final Map<String, Urgency> URGENT =
-            Map.ofEntries(
-                    Map.entry(Problem.PARENT_OVERRIDDEN, Urgency.UNKNOWN),
-                    Map.entry(Problem.UNREADABLE, Urgency.AT_RISK),
-                    Map.entry(Problem.COPY_STALLED, Urgency.DEGRADED),
-                    Map.entry(Problem.CERTIFICATE_EXPIRED, Urgency.AT_RISK),
-                    Map.entry(Problem.HOST_PATHS, Urgency.DEGRADED),
-                    Map.entry(Problem.HOST_UNAUTHENTICATED, Urgency.AT_RISK),
-                    Map.entry(Problem.PEER_DOWN, Urgency.DEGRADED),
-                    Map.entry(Problem.REPLICATION_LAG, Urgency.DEGRADED),
-                    Map.entry(Problem.SPLIT_BRAIN, Urgency.AT_RISK),
-                    Map.entry(Problem.NO_PRIMARY, Urgency.STOPPED),
-                    Map.entry(Problem.REPLICA_DAMAGED, Urgency.AT_RISK));
+    /** The subject under which a problem is shown. */
+    private enum Place {
+        /** None, because a diagnosis has a more detailed finding. */
+        DIAGNOSED,
+        SERVER,
+        CLUSTER,
+        CLUSTER_AND_VOLUME
+    }
 
     /** The message of a failed schedule has only the cause. */
     private static final String SCHEDULE_REMEDY =
@@ -67,11 +28,31 @@ final class ProblemFindings {
 
     private ProblemFindings() {}
 
+    private static Place place(Problem problem) {
+        return ProblemKind.withId(problem.kind()).map(ProblemFindings::place).orElse(Place.CLUSTER);
+    }
+
+    private static Place place(ProblemKind kind) {
+        return switch (kind) {
+            case DEGRADED, UNAVAILABLE, WRITES_WAIT, REWRITE_INTERRUPTED -> Place.DIAGNOSED;
+            case SLOW_DEVICE, DEVICE_FULL, DEVICE_STUCK, WAITS_FOR_SPACE -> Place.DIAGNOSED;
+            case BACKUP, DRILL, NO_RUNNER -> Place.DIAGNOSED;
+            case PARENT_OVERRIDDEN -> Place.CLUSTER; // the volume's condition has it too
+            case NO_SPARE_CAPACITY -> Place.CLUSTER; // the other servers lack the space
+            case SELECTOR_BLOCKED -> Place.CLUSTER_AND_VOLUME; // also listed for single volumes
+            default ->
+                    switch (kind.subject()) {
+                        case SERVER -> Place.SERVER;
+                        case VOLUME -> Place.CLUSTER_AND_VOLUME;
+                        default -> Place.CLUSTER;
+                    };
+        };
+    }
+
     static List<Finding> ofServer(List<Problem> problems, ServerId server) {
         return problems.stream()
                 .filter(problem ->
-                        OF_SERVERS.containsKey(problem.kind())
-                                && problem.subject().equals(server.name()))
+                        place(problem) == Place.SERVER && problem.subject().equals(server.name()))
                 .map(ProblemFindings::finding)
                 .toList();
     }
@@ -80,8 +61,8 @@ final class ProblemFindings {
         List<Finding> findings =
                 problems.stream()
                         .filter(problem ->
-                                !DIAGNOSED.contains(problem.kind())
-                                        && !OF_SERVERS.containsKey(problem.kind()))
+                                place(problem) == Place.CLUSTER
+                                        || place(problem) == Place.CLUSTER_AND_VOLUME)
                         .map(ProblemFindings::finding)
                         .toList();
         return findings.isEmpty()
@@ -92,42 +73,36 @@ final class ProblemFindings {
     static List<Finding> ofVolume(List<Problem> problems, String volume) {
         return problems.stream()
                 .filter(problem -> problem.subject().equals(volume))
-                .flatMap(problem -> ofVolume(problem).stream())
+                .filter(problem -> place(problem) == Place.CLUSTER_AND_VOLUME)
+                .map(ProblemFindings::ofVolume)
                 .toList();
     }
 
-    private static Optional<Finding> ofVolume(Problem problem) {
-        return switch (problem.kind()) {
-            case Problem.SCHEDULE ->
-                    Optional.of(
-                            new Finding(
-                                    Urgency.NOTICE,
-                                    "scheduled snapshots are failing",
-                                    problem.message(),
-                                    "The next snapshot is attempted at its scheduled time.",
-                                    SCHEDULE_REMEDY));
-            case Problem.UNREADABLE ->
-                    Optional.of(
-                            new Finding(
-                                    Urgency.AT_RISK,
-                                    "a block is unreadable",
-                                    problem.message(),
-                                    "Reads of that block fail.",
-                                    ""));
-            case Problem.COPY_STALLED, Problem.SELECTOR_BLOCKED -> Optional.of(finding(problem));
-            default -> Optional.empty();
-        };
+    private static Finding ofVolume(Problem problem) {
+        if (problem.is(ProblemKind.SCHEDULE)) {
+            return new Finding(
+                    Urgency.of(problem),
+                    "scheduled snapshots are failing",
+                    problem.message(),
+                    "The next snapshot is attempted at its scheduled time.",
+                    SCHEDULE_REMEDY);
+        }
+        return problem.is(ProblemKind.UNREADABLE)
+                ? new Finding(
+                        Urgency.of(problem),
+                        "a block is unreadable",
+                        problem.message(),
+                        "Reads of that block fail.",
+                        "")
+                : finding(problem);
     }
 
-    private static Finding finding(Problem problem) {
-        Urgency urgency =
-                OF_SERVERS.getOrDefault(
-                        problem.kind(), URGENT.getOrDefault(problem.kind(), Urgency.NOTICE));
+    static Finding finding(Problem problem) {
         return new Finding(
-                urgency,
+                Urgency.of(problem),
                 problem.message(),
                 "",
                 "",
-                problem.kind().equals(Problem.SCHEDULE) ? SCHEDULE_REMEDY : "");
+                problem.is(ProblemKind.SCHEDULE) ? SCHEDULE_REMEDY : "");
     }
 }

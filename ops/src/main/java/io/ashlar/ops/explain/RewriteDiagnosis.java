@@ -1,6 +1,8 @@
 package io.ashlar.ops.explain;
 
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
+import io.ashlar.metadata.model.Remedy.Action;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.VolumeRow;
 import java.util.List;
@@ -39,17 +41,18 @@ final class RewriteDiagnosis {
 
     private static Stream<String> interrupted(List<Problem> problems) {
         return problems.stream()
-                .filter(problem -> problem.kind().equals(Problem.REWRITE_INTERRUPTED))
+                .filter(problem -> problem.is(ProblemKind.REWRITE_INTERRUPTED))
                 .map(Problem::subject);
     }
 
     private static Finding interrupted(String volume, String what) {
         return new Finding(
-                Urgency.STOPPED,
+                Urgency.of(ProblemKind.REWRITE_INTERRUPTED),
                 "it cannot be attached, snapshotted or backed up",
                 what + " was interrupted",
                 "Its source is held, and its space stays reserved.",
-                "Run 'ashlar rewrite finish %s' or 'ashlar rewrite undo %s'."
-                        .formatted(volume, volume));
+                "Run %s or %s."
+                        .formatted(
+                                Action.FINISH_REWRITE.on(volume), Action.UNDO_REWRITE.on(volume)));
     }
 }

@@ -6,7 +6,8 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.DeviceRow;
-import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
+import io.ashlar.metadata.model.Remedy.Action;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeFault;
@@ -98,7 +99,7 @@ public final class ServerDiagnosis {
         String what = "the device " + path + " of " + server + " is full: writes are refused";
         if (cluster.hasFullFileSystem(device)) {
             return new Finding(
-                    Urgency.AT_RISK,
+                    Urgency.of(ProblemKind.DEVICE_FULL),
                     what,
                     "other files have filled its file system before the device reached its size",
                     "Reads still work, and no snapshot is deleted for this. Writes resume when the file system has space.",
@@ -106,7 +107,7 @@ public final class ServerDiagnosis {
                             .formatted(server, path));
         }
         return new Finding(
-                Urgency.AT_RISK,
+                Urgency.of(ProblemKind.DEVICE_FULL),
                 what,
                 cluster.largestUsers(device)
                         .orElse("the volumes with a mirror on it have used all its space"),
@@ -118,7 +119,7 @@ public final class ServerDiagnosis {
     static Finding slow(ServerId server, DeviceId device, ClusterTables cluster) {
         boolean empty = cluster.usage().getOrDefault(device, Usage.NONE).mirrors() == 0;
         return new Finding(
-                empty ? Urgency.NOTICE : Urgency.DEGRADED,
+                empty ? Urgency.NOTICE : Urgency.of(ProblemKind.SLOW_DEVICE),
                 "the device " + cluster.path(device) + " of " + server + " is slow",
                 "its latency is far above the median of its class; 'ashlar events' has the figures",
                 empty
@@ -158,8 +159,8 @@ public final class ServerDiagnosis {
                         "it is down and holds no mirrors",
                         why,
                         "No volume is affected.",
-                        "Restart %s. If it will not return, run 'ashlar server remove %s'."
-                                .formatted(server, server))
+                        "Restart %s. If it will not return, run %s."
+                                .formatted(server, Action.REMOVE_SERVER.on(server)))
                 : new Finding(
                         Urgency.DEGRADED,
                         Count.of(mirrors, "mirror") + " on it cannot be reached",
@@ -174,7 +175,7 @@ public final class ServerDiagnosis {
     /** Names an expired certificate as the cause in the finding for a server that is down. */
     static Finding withKnownCause(Finding down, ServerId server, ClusterTables cluster) {
         return cluster.problems().stream()
-                .filter(problem -> problem.kind().equals(Problem.CERTIFICATE_EXPIRED))
+                .filter(problem -> problem.is(ProblemKind.CERTIFICATE_EXPIRED))
                 .filter(problem -> problem.subject().equals(server.name()))
                 .findAny()
                 .map(problem ->
@@ -194,7 +195,7 @@ public final class ServerDiagnosis {
                 what,
                 server + " is in maintenance mode",
                 "Its mirrors are not rebuilt elsewhere. They catch up when it returns.",
-                "Start %s, and run 'ashlar server maintenance exit %s'.".formatted(server, server));
+                "Start %s, and run %s.".formatted(server, Action.EXIT_MAINTENANCE.on(server)));
     }
 
     private Finding drained(long mirrors) {
@@ -206,8 +207,11 @@ public final class ServerDiagnosis {
                         ? "It is empty and may be stopped."
                         : "Its mirrors and leases are moving to other servers.",
                 mirrors == 0
-                        ? "Stop %s, and run 'ashlar server remove %s'. To keep it, run 'ashlar server undrain %s'."
-                                .formatted(server, server, server)
+                        ? "Stop %s, and run %s. To keep it, run %s."
+                                .formatted(
+                                        server,
+                                        Action.REMOVE_SERVER.on(server),
+                                        Action.UNDRAIN_SERVER.on(server))
                         : "");
     }
 
@@ -237,8 +241,8 @@ public final class ServerDiagnosis {
                 mirrors == 0
                         ? "Run %s to remove it from the cluster."
                                 .formatted(
-                                        DeviceAdvice.command(
-                                                "remove", server, device.id(), cluster))
+                                        DeviceAdvice.remedy(
+                                                Action.REMOVE_DEVICE, server, device.id(), cluster))
                         : DeviceAdvice.failed(server, device.id(), cluster));
     }
 

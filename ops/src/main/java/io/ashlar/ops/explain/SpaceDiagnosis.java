@@ -1,6 +1,7 @@
 package io.ashlar.ops.explain;
 
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import java.util.List;
 import java.util.Optional;
 
@@ -32,7 +33,7 @@ final class SpaceDiagnosis {
 
     private static Finding finding(String what, Problem cause) {
         return new Finding(
-                Urgency.NOTICE,
+                Urgency.of(cause),
                 what,
                 cause.message(),
                 "Background copies never take the space that clients need to keep writing.",
@@ -41,7 +42,7 @@ final class SpaceDiagnosis {
 
     private static List<Problem> waiting(List<Problem> problems) {
         return problems.stream()
-                .filter(problem -> problem.kind().equals(Problem.WAITS_FOR_SPACE))
+                .filter(problem -> problem.is(ProblemKind.WAITS_FOR_SPACE))
                 .toList();
     }
 }

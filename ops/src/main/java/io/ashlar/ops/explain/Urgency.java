@@ -1,6 +1,8 @@
 package io.ashlar.ops.explain;
 
 import io.ashlar.common.api.Internal;
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 
 /** How urgently a finding needs attention, the most urgent first. */
 public enum Urgency {
@@ -16,5 +18,23 @@ public enum Urgency {
     /** Informational; no action is needed. */
     NOTICE,
     /** No problem. */
-    HEALTHY
+    HEALTHY;
+
+    static Urgency of(Problem problem) {
+        return of(problem.kind());
+    }
+
+    static Urgency of(ProblemKind kind) {
+        return of(kind.id());
+    }
+
+    private static Urgency of(String kind) {
+        return switch (ProblemKind.severityOf(kind)) {
+            case STOPPED -> STOPPED;
+            case UNKNOWN -> UNKNOWN;
+            case AT_RISK -> AT_RISK;
+            case DEGRADED -> DEGRADED;
+            case NOTICE, ADVANCE_WARNING -> NOTICE;
+        };
+    }
 }

@@ -1,8 +1,10 @@
 package io.ashlar.ops.explain;
 
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.metadata.model.ExtentMembers;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.Verdict;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeView;
@@ -13,7 +15,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Examines each extent of a volume, and collects each cause once. */
+/**
+ * Finds the extents that each fault of a volume's condition affects, and collects each cause once.
+ */
 final class VolumeCauses {
 
     private final VolumeView view;
@@ -85,17 +89,12 @@ final class VolumeCauses {
 
     private void examine(ExtentRow extent) {
         int wanted = view.volume().policy().mirrors();
-        int usable = usableServers(extent);
-        boolean waits = waitsAfterPowerLoss(extent);
-        if (usable == 0
-                && !waits
-                && extent.current().stream()
-                        .anyMatch(mirror -> unusable.get(mirror) == VolumeFault.Kind.SUSPECT)) {
-            usable = 1; // the takeover continues with one
-        }
+        ExtentMembers members = ExtentMembers.of(extent, this::location, this::state);
+        int usable = ExtentMembers.servers(members.kept()).size();
+        boolean waits = members.recoverable() == Verdict.NO;
         Urgency urgency = urgency(usable, wanted);
         if (condition.usable() > 0
-                && usable < minCopies()
+                && usable < view.volume().policy().minCopies()
                 && condition.fault(VolumeFault.Kind.TOO_FEW_COPIES).isPresent()) {
             addCause(new Cause.TooFewCopies(), Urgency.STOPPED);
         }
@@ -131,25 +130,11 @@ final class VolumeCauses {
         }
     }
 
-    private boolean waitsAfterPowerLoss(ExtentRow extent) {
-        return condition
-                .fault(VolumeFault.Kind.POWER_LOSS)
-                .filter(fault -> extent.inSync().stream().anyMatch(fault.mirrors()::contains))
-                .isPresent();
-    }
-
-    private int minCopies() {
-        return view.volume().policy().minCopies();
-    }
-
-    /** Counts the servers with a usable in-sync mirror. During a move, one server may have two. */
-    private int usableServers(ExtentRow extent) {
-        return (int)
-                extent.current().stream()
-                        .filter(this::usable)
-                        .map(mirror -> location(mirror).server())
-                        .distinct()
-                        .count();
+    private ExtentMembers.State state(LocationRow at) {
+        if (unusable.get(at.mirror()) == VolumeFault.Kind.SUSPECT) {
+            return ExtentMembers.State.SUSPECT;
+        }
+        return usable(at.mirror()) ? ExtentMembers.State.TRUSTED : ExtentMembers.State.UNREACHABLE;
     }
 
     private static Urgency urgency(int usable, int wanted) {

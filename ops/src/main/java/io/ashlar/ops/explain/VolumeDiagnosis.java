@@ -7,6 +7,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.HostPaths;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeView;
@@ -52,7 +53,9 @@ public final class VolumeDiagnosis {
             MetadataClient metadata, String volume, ClusterTables cluster) {
         if (cluster.problems().stream()
                 .map(Problem::kind)
-                .noneMatch(Set.of(Problem.SELECTOR_FAILING, Problem.SELECTOR_BLOCKED)::contains)) {
+                .noneMatch(
+                        Set.of(ProblemKind.SELECTOR_FAILING.id(), ProblemKind.SELECTOR_BLOCKED.id())
+                                ::contains)) {
             return cluster;
         }
         List<Problem> own =

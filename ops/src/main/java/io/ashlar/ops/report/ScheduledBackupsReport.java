@@ -5,7 +5,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
-import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.RunnerRow;
 import java.time.LocalTime;
 import java.util.Comparator;
@@ -121,7 +121,7 @@ public record ScheduledBackupsReport(
                 answer.runners().isEmpty() && !answer.jobs().isEmpty()
                         ? List.of(
                                 new Warning(
-                                        Problem.NO_RUNNER,
+                                        ProblemKind.NO_RUNNER.id(),
                                         "",
                                         "no runner is alive, so no backup is made: start 'ashlar"
                                                 + " runner'"))

@@ -6,6 +6,7 @@ import io.ashlar.common.config.Period;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SelectorStatus;
@@ -143,7 +144,7 @@ public record SelectorsReport(@JsonUnwrapped Report list, List<Selector> selecto
                 problems.stream()
                         .filter(problem ->
                                 status.blocked() > 0
-                                        && problem.kind().equals(Problem.SELECTOR_BLOCKED)
+                                        && problem.is(ProblemKind.SELECTOR_BLOCKED)
                                         && problem.message()
                                                 .contains(
                                                         " "

@@ -10,7 +10,9 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.DrillRun;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.Remedy;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.metadata.table.Schema;
@@ -18,7 +20,6 @@ import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.SampleBackups;
 import io.ashlar.ops.explain.Overview;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,19 +45,35 @@ class ClusterRemediesTest extends Remedies {
     /** The kinds whose remedy another test carries out, as {@code module/class#method}. */
     private static final Map<String, String> ELSEWHERE =
             Map.of(
-                    Problem.CERTIFICATE_EXPIRING,
+                    ProblemKind.CERTIFICATE_EXPIRING.id(),
                     "ops/cli/WarningsCliTest#aSharedAuthorityIsOneProblemUntilEachDaemonHasReloaded",
-                    Problem.CERTIFICATE_EXPIRED,
+                    ProblemKind.CERTIFICATE_EXPIRED.id(),
                     "ops/cli/WarningsCliTest#anExpiredCertificateIsTheCauseOfAServerThatIsDown",
-                    Problem.TOKEN_EXPIRING,
+                    ProblemKind.TOKEN_EXPIRING.id(),
                     "ops/cli/WarningsCliTest#theAdviceReplacesAnExpiringTokenWithAnEqualOne",
-                    Problem.DEVICE_FILLING,
+                    ProblemKind.DEVICE_FILLING.id(),
                     "ops/cli/WarningsCliTest#freeingTheAdvisedSpaceEndsTheWarningOfAFillingDevice",
                     // Only the commands that change the metadata group print this kind.
                     Problem.PEERS,
                     "metadata/raft/StrengthTest#tellsWhatOneMoreLossWouldDo",
-                    Problem.NO_SPARE_CAPACITY,
+                    ProblemKind.NO_SPARE_CAPACITY.id(),
                     "metadata/catalog/SpareCapacityTest#theAdvisedDeviceEndsTheWarning");
+
+    @Test
+    void everyRemedyIsAValidCommandWithAControlInTheConsole() throws IOException {
+        String controls =
+                Files.readString(
+                        Path.of(
+                                "src/main/resources/io/ashlar/ops/console/manage/actions/remedies.js"));
+        for (Remedy.Action action : Remedy.Action.values()) {
+            Remedy remedy = new Remedy(action, List.of("a.b-c", "2").subList(0, action.arity()));
+            assertComplete(remedy.toString().replaceAll("'(ashlar )?", ""));
+            assertEquals(List.of(remedy), Remedy.allIn("run " + remedy + ", and again " + remedy));
+            assertContains(controls, " " + action + ": ");
+        }
+        Remedy escaped = Remedy.Action.DRAIN_DEVICE.on("NAME", "/a b/$1\\\n'ashlar df'");
+        assertEquals(List.of(escaped), Remedy.allIn(escaped.toString()));
+    }
 
     @Test
     void everyKindOfFindingHasATest() throws ReflectiveOperationException, IOException {
@@ -64,11 +81,7 @@ class ClusterRemediesTest extends Remedies {
         Stream.of(Class.forName("io.ashlar.ops.explain.Cause").getPermittedSubclasses())
                 .forEach(cause -> missing.add(cause.getSimpleName()));
         Stream.of(VolumeFault.Kind.values()).forEach(kind -> missing.add(kind.name()));
-        for (Field constant : Problem.class.getFields()) {
-            if (constant.get(null) instanceof String kind) {
-                missing.add(kind);
-            }
-        }
+        Stream.of(ProblemKind.values()).forEach(kind -> missing.add(kind.id()));
         Stream.of(
                         VolumeRemediesTest.class,
                         ServerRemediesTest.class,
@@ -81,7 +94,11 @@ class ClusterRemediesTest extends Remedies {
                 .flatMap(covers ->
                         Stream.<Object[]>of(covers.causes(), covers.faults(), covers.problems())
                                 .flatMap(Stream::of))
-                .forEach(kind -> missing.remove(kind.toString()));
+                .forEach(kind ->
+                        missing.remove(
+                                kind instanceof ProblemKind problem
+                                        ? problem.id()
+                                        : kind.toString()));
         for (Map.Entry<String, String> test : ELSEWHERE.entrySet()) {
             String[] name = test.getValue().split("#", 2);
             Path file =
@@ -97,7 +114,7 @@ class ClusterRemediesTest extends Remedies {
     }
 
     @Test
-    @Covers(problems = {Problem.NO_RUNNER, Problem.BACKUP})
+    @Covers(problems = {ProblemKind.NO_RUNNER, ProblemKind.BACKUP})
     void aRunnerIsStartedAndFailedBackupsAreRetried() {
         for (String name : List.of("a", "b", "c")) {
             create(name, 3);
@@ -141,7 +158,7 @@ class ClusterRemediesTest extends Remedies {
     }
 
     @Test
-    @Covers(problems = Problem.SELECTOR_FAILING)
+    @Covers(problems = ProblemKind.SELECTOR_FAILING)
     void theVolumesOfASelectorShareOneFindingAndEachHasItsOwn() {
         for (String name : List.of("a", "b", "c")) {
             create(name, 3);
@@ -168,7 +185,7 @@ class ClusterRemediesTest extends Remedies {
 
     @ParameterizedTest
     @ValueSource(strings = {"explain", "explain db"})
-    @Covers(problems = Problem.SELECTOR_BLOCKED)
+    @Covers(problems = ProblemKind.SELECTOR_BLOCKED)
     void aBlockedVolumeGetsItsScheduleOnceFewerSnapshotsAreKept(String line) {
         create("db", 3);
         ashlar("volume label db tier=gold");
@@ -186,7 +203,7 @@ class ClusterRemediesTest extends Remedies {
 
     @ParameterizedTest
     @ValueSource(strings = {"explain", "explain db"})
-    @Covers(problems = Problem.DRILL)
+    @Covers(problems = ProblemKind.DRILL)
     void aDamagedBackupIsReplacedAndDrilledAgain(String line) {
         create("db", 3);
         ashlar("backup schedule db --every 1h --drill-every 7d --store /backups");
@@ -227,7 +244,7 @@ class ClusterRemediesTest extends Remedies {
 
     @ParameterizedTest
     @ValueSource(strings = {"explain", "explain db"})
-    @Covers(problems = Problem.SCHEDULE)
+    @Covers(problems = ProblemKind.SCHEDULE)
     void aSnapshotScheduleRecoversOnceItsCauseIsRemoved(String line) {
         create("db", 3);
         site.accept(new Command.SetSchedule(List.of("db"), Period.parse("1h"), 0, 5));
@@ -255,7 +272,7 @@ class ClusterRemediesTest extends Remedies {
     }
 
     @Test
-    @Covers(problems = Problem.PEER_DOWN)
+    @Covers(problems = ProblemKind.PEER_DOWN)
     void aMetadataPeerIsStartedAgain() {
         site.peers.addAll(List.of("m2@127.0.0.1:2", "m3@127.0.0.1:3"));
         site.peersDown.add("m2@127.0.0.1:2");

@@ -12,7 +12,7 @@ import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.KnownPaths;
 import io.ashlar.metadata.model.NvmeConnection;
-import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.ServerRow;
 import java.io.IOException;
 import java.util.List;
@@ -108,7 +108,7 @@ class HostRemediesTest extends Remedies {
 
     @ParameterizedTest
     @ValueSource(strings = {"explain", "explain db"})
-    @Covers(problems = Problem.HOST_PATHS)
+    @Covers(problems = ProblemKind.HOST_PATHS)
     void theMissingPathsAreConnected(String line) {
         passTheGracePeriod();
         assertHealthy();
@@ -130,7 +130,7 @@ class HostRemediesTest extends Remedies {
 
     @ParameterizedTest
     @ValueSource(strings = {"explain", "explain db"})
-    @Covers(problems = Problem.HOST_UNAUTHENTICATED)
+    @Covers(problems = ProblemKind.HOST_UNAUTHENTICATED)
     void aControllerIsResetSoThatItAuthenticates(String line) {
         connectAll(ShellWord.of(HOST));
         connect("server-2", false, true);
@@ -151,7 +151,7 @@ class HostRemediesTest extends Remedies {
     }
 
     @Test
-    @Covers(problems = Problem.LAST_PATH)
+    @Covers(problems = ProblemKind.LAST_PATH)
     void aDrainedServerIsKeptUntilItsHostHasAnotherPath() {
         site.addServer();
         connect("server-1");

@@ -6,7 +6,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DamagedPage;
-import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.VolumeFault;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -31,7 +31,7 @@ class LostBlockRemediesTest extends Remedies {
     }
 
     @Test
-    @Covers(faults = VolumeFault.Kind.UNREADABLE_BLOCK, problems = Problem.UNREADABLE)
+    @Covers(faults = VolumeFault.Kind.UNREADABLE_BLOCK, problems = ProblemKind.UNREADABLE)
     void aBlockIsLostOnlyIfNoReachableMirrorCanReadIt() {
         create("db", 2);
         damage(0, 0b0110, 0, CURRENT);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.explain.Conditions;
@@ -33,7 +34,7 @@ abstract class Remedies extends OnFakeSite {
 
         VolumeFault.Kind[] faults() default {};
 
-        String[] problems() default {};
+        ProblemKind[] problems() default {};
     }
 
     static final String RESTART = "(?:[Rr]estart|Start|[Bb]ring back) (server-\\d)";
@@ -58,10 +59,10 @@ abstract class Remedies extends OnFakeSite {
     Advice finding(String line, String phrase) {
         ((Answer.Status) site.ask(new Query.ShowStatus()))
                 .problems()
-                .forEach(problem -> seen.add(problem.kind()));
+                .forEach(problem -> seen.add(ProblemKind.withId(problem.kind()).orElseThrow()));
         ((Answer.Balance) site.ask(new Query.ShowBalance(false)))
                 .problems()
-                .forEach(problem -> seen.add(problem.kind()));
+                .forEach(problem -> seen.add(ProblemKind.withId(problem.kind()).orElseThrow()));
         Conditions.of(
                         site,
                         site.catalog.tables().volumes().rows().stream().map(VolumeRow::id).toList())
@@ -79,7 +80,7 @@ abstract class Remedies extends OnFakeSite {
                                 () -> new AssertionError("no '" + phrase + "' in:\n" + printed)));
     }
 
-    private void assertComplete(String command) {
+    void assertComplete(String command) {
         assertFalse(command.matches(".*\\b[A-Z]{2,}\\b.*"), () -> "a placeholder in: " + command);
         String[] words = words(command);
         assertDoesNotThrow(() -> commandLine(new StringWriter(), words).parseArgs(words), command);

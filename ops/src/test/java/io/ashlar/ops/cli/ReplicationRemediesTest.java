@@ -7,7 +7,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.DamagedPage;
 import io.ashlar.metadata.model.KeptPoint;
 import io.ashlar.metadata.model.Liveness;
-import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.replication.GroupRole;
 import io.ashlar.metadata.model.replication.PeerCall;
@@ -47,7 +47,7 @@ class ReplicationRemediesTest extends Remedies {
     }
 
     @Test
-    @Covers(problems = Problem.REMOTE)
+    @Covers(problems = ProblemKind.REMOTE)
     void theWayBackIsSetUp() {
         finding("explain", "which a failback needs")
                 .perform("remote add", _ -> ashlar(ADD_REMOTE))
@@ -59,7 +59,7 @@ class ReplicationRemediesTest extends Remedies {
     }
 
     @Test
-    @Covers(problems = Problem.REPLICATION_LAG)
+    @Covers(problems = ProblemKind.REPLICATION_LAG)
     void aSilentReplicaIsLateUntilItReports() {
         connect();
         hear(GroupRole.REPLICA);
@@ -72,7 +72,7 @@ class ReplicationRemediesTest extends Remedies {
     }
 
     @Test
-    @Covers(problems = Problem.SPLIT_BRAIN)
+    @Covers(problems = ProblemKind.SPLIT_BRAIN)
     void aSplitBrainEndsWhenOneSideRejoins() {
         connect();
         assertContains(ashlar(1, "replication rejoin shop"), "not known to be a primary");
@@ -117,7 +117,7 @@ class ReplicationRemediesTest extends Remedies {
     }
 
     @Test
-    @Covers(faults = VolumeFault.Kind.NO_PRIMARY, problems = Problem.NO_PRIMARY)
+    @Covers(faults = VolumeFault.Kind.NO_PRIMARY, problems = ProblemKind.NO_PRIMARY)
     void aDemotedGroupIsAProblemUntilOneSideIsPromoted() throws IOException {
         connect();
         hear(GroupRole.REPLICA);
@@ -143,7 +143,7 @@ class ReplicationRemediesTest extends Remedies {
     }
 
     @Test
-    @Covers(problems = Problem.REPLICA_DAMAGED)
+    @Covers(problems = ProblemKind.REPLICA_DAMAGED)
     void aReplicaWithLostBlocksOrWithoutMirrorsIsNotOk() {
         becomeReplica();
         site.view("db")
@@ -187,7 +187,7 @@ class ReplicationRemediesTest extends Remedies {
     }
 
     @Test
-    @Covers(problems = Problem.POINT_KEPT)
+    @Covers(problems = ProblemKind.POINT_KEPT)
     void aKeptPointStaysUntilItIsReleased() {
         connect();
         ashlar("snapshot create db@point-1");

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.ServerRow;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -21,7 +21,7 @@ class ServerRemediesTest extends Remedies {
 
     @ParameterizedTest
     @ValueSource(strings = {"explain", "explain db", "explain server-2"})
-    @Covers(causes = "ServerGone", problems = Problem.DEGRADED)
+    @Covers(causes = "ServerGone", problems = ProblemKind.DEGRADED)
     void aServerThatIsDownIsRestarted(String line) {
         create("db", 3);
         site.stop("server-2");
@@ -59,7 +59,7 @@ class ServerRemediesTest extends Remedies {
     }
 
     @Test
-    @Covers(causes = "DeviceSlow", problems = Problem.SLOW_DEVICE)
+    @Covers(causes = "DeviceSlow", problems = ProblemKind.SLOW_DEVICE)
     void aSlowDeviceIsDrainedReplacedAndRemoved() {
         create("db", 3);
         site.addServer();
@@ -78,7 +78,7 @@ class ServerRemediesTest extends Remedies {
     }
 
     @Test
-    @Covers(causes = "CutOff", faults = CUT_OFF, problems = Problem.UNREACHABLE)
+    @Covers(causes = "CutOff", faults = CUT_OFF, problems = ProblemKind.UNREACHABLE)
     void theFirewallOfACutOffServerIsOpened() {
         create("db", 3);
         site.change("server-2", server -> server.firewalled = true);
@@ -90,7 +90,7 @@ class ServerRemediesTest extends Remedies {
     }
 
     @Test
-    @Covers(problems = Problem.KEY_MISSING)
+    @Covers(problems = ProblemKind.KEY_MISSING)
     void aServerGetsTheKeyThatItLacks() {
         createEncrypted("secret", 3);
         site.change("server-2", server -> server.keys.clear());
@@ -102,7 +102,7 @@ class ServerRemediesTest extends Remedies {
     }
 
     @Test
-    @Covers(problems = {Problem.MAINTENANCE, Problem.MAINTENANCE_EXPIRED})
+    @Covers(problems = {ProblemKind.MAINTENANCE, ProblemKind.MAINTENANCE_EXPIRED})
     void maintenanceModeIsEnded() {
         create("db", 3);
         ashlar("server maintenance enter server-2");
@@ -125,7 +125,7 @@ class ServerRemediesTest extends Remedies {
     }
 
     @Test
-    @Covers(problems = Problem.STUCK)
+    @Covers(problems = ProblemKind.STUCK)
     void aServerDrainThatCannotEndIsCancelledOrGetsAServer() {
         create("db", 3);
         ashlar("server drain server-2");
@@ -143,7 +143,7 @@ class ServerRemediesTest extends Remedies {
     }
 
     @Test
-    @Covers(problems = Problem.DEVICE_STUCK)
+    @Covers(problems = ProblemKind.DEVICE_STUCK)
     void aDeviceDrainThatCannotEndIsCancelledOrGetsADevice() {
         create("db", 3);
         FakeServer server = site.server("server-2");
@@ -170,7 +170,7 @@ class ServerRemediesTest extends Remedies {
 
     @ParameterizedTest
     @ValueSource(strings = {"status", "explain", "explain db"})
-    @Covers(causes = "DeviceFull", faults = DEVICE_FULL, problems = Problem.DEVICE_FULL)
+    @Covers(causes = "DeviceFull", faults = DEVICE_FULL, problems = ProblemKind.DEVICE_FULL)
     void theLargestUserOfAFullDeviceIsDeleted(String line) {
         create("db", 3);
         create("big", 1);
@@ -218,7 +218,7 @@ class ServerRemediesTest extends Remedies {
     }
 
     @Test
-    @Covers(problems = Problem.WAITS_FOR_SPACE)
+    @Covers(problems = ProblemKind.WAITS_FOR_SPACE)
     void aRepairGetsSpace() {
         create("db", 2);
         create("big", 1);

@@ -20,7 +20,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.Liveness;
-import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
@@ -60,7 +60,7 @@ class VolumeRemediesTest extends Remedies {
 
     @ParameterizedTest
     @ValueSource(strings = {"status", "explain", "explain db"})
-    @Covers(faults = NO_MIRROR, problems = Problem.UNAVAILABLE)
+    @Covers(faults = NO_MIRROR, problems = ProblemKind.UNAVAILABLE)
     void theServerWithTheLastWritesIsRestarted(String line) {
         create("db", 2);
         loseTheLastWrites("db");
@@ -148,7 +148,7 @@ class VolumeRemediesTest extends Remedies {
     @Test
     @Covers(
             faults = {PARENT_STALE, PARENT_OVERRIDDEN},
-            problems = Problem.PARENT_OVERRIDDEN)
+            problems = ProblemKind.PARENT_OVERRIDDEN)
     void aParentIsOverriddenAndItsCloneFlattened() {
         create("base", 2);
         String first = site.holder("base", 0);
@@ -182,7 +182,7 @@ class VolumeRemediesTest extends Remedies {
     }
 
     @Test
-    @Covers(causes = "TooFewCopies", faults = TOO_FEW_COPIES, problems = Problem.WRITES_WAIT)
+    @Covers(causes = "TooFewCopies", faults = TOO_FEW_COPIES, problems = ProblemKind.WRITES_WAIT)
     void theMinimumOfCopiesIsLoweredForEachVolume() {
         for (String name : List.of("a", "b", "c", "d")) {
             ashlar("volume create %s --size 1GiB --min-copies 3".formatted(name));
@@ -217,7 +217,7 @@ class VolumeRemediesTest extends Remedies {
     @Covers(
             causes = "DeviceHung",
             faults = {WAITS_FOR_DEVICE, HUNG},
-            problems = Problem.DEVICE_HUNG)
+            problems = ProblemKind.DEVICE_HUNG)
     void theServerOfAHungDeviceIsStopped() {
         ashlar("volume create db --size 1GiB --min-in-sync 3");
         site.accept(
@@ -309,7 +309,7 @@ class VolumeRemediesTest extends Remedies {
     }
 
     @Test
-    @Covers(faults = REWRITE, problems = Problem.REWRITE_INTERRUPTED)
+    @Covers(faults = REWRITE, problems = ProblemKind.REWRITE_INTERRUPTED)
     void anInterruptedRewriteIsUndone() {
         create("db", 3);
         RewriteSource source =
@@ -334,7 +334,7 @@ class VolumeRemediesTest extends Remedies {
     }
 
     @Test
-    @Covers(faults = UNREADABLE_BLOCK, problems = Problem.UNREADABLE)
+    @Covers(faults = UNREADABLE_BLOCK, problems = ProblemKind.UNREADABLE)
     void anUnreadableRangeIsOverwritten() {
         create("db", 3);
         UnreadableRange range =
@@ -351,7 +351,7 @@ class VolumeRemediesTest extends Remedies {
 
     @ParameterizedTest
     @ValueSource(strings = {"base", "clone"})
-    @Covers(problems = Problem.COPY_STALLED)
+    @Covers(problems = ProblemKind.COPY_STALLED)
     void theServerThatAFlattenWaitsForIsRestarted(String volume) {
         site.addServer();
         create("base", 1);

@@ -17,6 +17,7 @@ import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.DeviceGrowth;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.TokenRow;
@@ -114,7 +115,7 @@ class WarningsCliTest {
         now += 75 * DAY;
         assertEquals(List.of(), kinds());
         now += 2 * DAY;
-        assertEquals(List.of(Problem.TOKEN_EXPIRING), kinds());
+        assertEquals(List.of(ProblemKind.TOKEN_EXPIRING.id()), kinds());
 
         advice(problems().getFirst()).forEach(this::succeeds);
 
@@ -148,7 +149,7 @@ class WarningsCliTest {
     void anExpiredCertificateIsTheCauseOfAServerThatIsDown() {
         succeeds("volume create db --size 1GiB --mirrors 1");
         report(DaemonName.Kind.SERVER, "s1", false, 1);
-        assertEquals(List.of(Problem.CERTIFICATE_EXPIRING), kinds());
+        assertEquals(List.of(ProblemKind.CERTIFICATE_EXPIRING.id()), kinds());
         catalog.submit(new Command.ExpireServer(SERVER, 7));
         now += 10 * DAY;
 
@@ -178,7 +179,7 @@ class WarningsCliTest {
     void aSharedAuthorityIsOneProblemUntilEachDaemonHasReloaded() {
         report(DaemonName.Kind.SERVER, "s1", true, 29);
         report(DaemonName.Kind.RUNNER, "s1", true, 29);
-        assertEquals(List.of(Problem.CERTIFICATE_EXPIRING), kinds());
+        assertEquals(List.of(ProblemKind.CERTIFICATE_EXPIRING.id()), kinds());
         report(DaemonName.Kind.SERVER, "s1", true, 31);
         assertTrue(problems().getFirst().message().endsWith("(runner 's1')"), problems()::toString);
         report(DaemonName.Kind.RUNNER, "s1", true, 31);

@@ -109,7 +109,7 @@ class ConsoleTest {
                 "/v1/rates /v1/servers /v1/space /v1/volumes /v1/volumes/x /v1/volumes/x/diagnosis",
                 String.join(" ", served.stream().sorted().toList()));
         String space = get("/v1/space?prefix=a-");
-assertTrue(space.contains("\"prefixes\":[]"), space);
+        assertTrue(space.contains("\"prefixes\":[]"), space);
         assertTrue(get("/v1/volumes?limit=x").startsWith("HTTP/1.1 400"));
     }
 

@@ -12,7 +12,7 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.model.DaemonName;
-import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -53,7 +53,7 @@ class CertificateReporterTest {
     @Test
     void aReloadEndsTheWarningAlsoIfItsFirstReportFails() {
         reporter.poll(0);
-        assertEquals(Problem.CERTIFICATE_EXPIRING, status().problems().getFirst().kind());
+        assertEquals(ProblemKind.CERTIFICATE_EXPIRING.id(), status().problems().getFirst().kind());
         validDays = 365;
         reachable = false;
         reporter.poll(SECOND);

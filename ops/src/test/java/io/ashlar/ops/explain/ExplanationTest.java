@@ -19,6 +19,7 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.Remedy;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
@@ -105,6 +106,19 @@ class ExplanationTest {
                                         grant.epoch(),
                                         extent.setVersion(),
                                         extent.mirrors().get(1)))));
+    }
+
+    @Test
+    void aKindOfANewerLeaderIsShownWithItsRemedy() {
+        Problem problem =
+                new Problem("later-kind", "server-1", "run 'ashlar server drain server-1'");
+        Finding finding =
+                ClusterDiagnosis.of(cluster().with(List.of(problem)), List.of())
+                        .getFirst()
+                        .findings()
+                        .getFirst();
+        assertEquals(new Finding(Urgency.NOTICE, problem.message(), "", "", ""), finding);
+        assertEquals(List.of(Remedy.Action.DRAIN_SERVER.on("server-1")), finding.remedies());
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.balance;
 
-import io.ashlar.common.config.ShellWord;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.LeaderView;
@@ -10,6 +9,8 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.MirrorMove.Reason;
 import io.ashlar.metadata.model.MoveView;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
+import io.ashlar.metadata.model.Remedy.Action;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -106,15 +107,14 @@ public final class BalanceStatus {
                 }
             } catch (Refusal refusal) {
                 problems.add(
-                        new Problem(
-                                Problem.DEVICE_STUCK,
+                        ProblemKind.DEVICE_STUCK.of(
                                 device.toString(),
-                                "device %s cannot be drained completely: %s; add a device, or keep this one with 'ashlar device undrain %s %s'"
+                                "device %s cannot be drained completely: %s; add a device, or keep this one with %s"
                                         .formatted(
                                                 device,
                                                 refusal.answer().message(),
-                                                device.row.server(),
-                                                ShellWord.of(device.row.path()))));
+                                                Action.UNDRAIN_DEVICE.on(
+                                                        device.row.server(), device.row.path()))));
             }
         }
         return problems;

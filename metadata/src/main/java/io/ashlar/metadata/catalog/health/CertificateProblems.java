@@ -6,6 +6,7 @@ import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.CertificateRow;
 import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
@@ -45,18 +46,18 @@ final class CertificateProblems {
 
     private static Problem own(DaemonName daemon, CertificateExpiry one, long now) {
         boolean expired = one.atMillis() < now;
-        return new Problem(
-                kind(one, now),
-                daemon.kind() == DaemonName.Kind.SERVER
-                        ? daemon.name()
-                        : daemon.unit() + ":" + daemon.name(),
-                "the certificate %s of %s %s%s: replace it and its key, then send the daemon SIGHUP, or run 'systemctl reload-or-restart %s' on its machine"
-                        .formatted(
-                                one.file(),
-                                daemon,
-                                when(one, now),
-                                expired ? ", so new connections fail" : "",
-                                daemon.unit()));
+        return kind(one, now)
+                .of(
+                        daemon.kind() == DaemonName.Kind.SERVER
+                                ? daemon.name()
+                                : daemon.unit() + ":" + daemon.name(),
+                        "the certificate %s of %s %s%s: replace it and its key, then send the daemon SIGHUP, or run 'systemctl reload-or-restart %s' on its machine"
+                                .formatted(
+                                        one.file(),
+                                        daemon,
+                                        when(one, now),
+                                        expired ? ", so new connections fail" : "",
+                                        daemon.unit()));
     }
 
     private static Problem authority(CertificateExpiry one, List<DaemonName> daemons, long now) {
@@ -65,21 +66,23 @@ final class CertificateProblems {
                         .limit(MAX_NAMED)
                         .map(DaemonName::toString)
                         .collect(Collectors.joining(", "));
-        return new Problem(
-                kind(one, now),
-                one.file(),
-                "the CA certificate in %s %s: replace it, then send SIGHUP to each daemon that still uses it (%s%s)"
-                        .formatted(
-                                one.file(),
-                                when(one, now),
-                                named,
-                                daemons.size() > MAX_NAMED
-                                        ? " and " + (daemons.size() - MAX_NAMED) + " more"
-                                        : ""));
+        return kind(one, now)
+                .of(
+                        one.file(),
+                        "the CA certificate in %s %s: replace it, then send SIGHUP to each daemon that still uses it (%s%s)"
+                                .formatted(
+                                        one.file(),
+                                        when(one, now),
+                                        named,
+                                        daemons.size() > MAX_NAMED
+                                                ? " and " + (daemons.size() - MAX_NAMED) + " more"
+                                                : ""));
     }
 
-    private static String kind(CertificateExpiry one, long now) {
-        return one.atMillis() < now ? Problem.CERTIFICATE_EXPIRED : Problem.CERTIFICATE_EXPIRING;
+    private static ProblemKind kind(CertificateExpiry one, long now) {
+        return one.atMillis() < now
+                ? ProblemKind.CERTIFICATE_EXPIRED
+                : ProblemKind.CERTIFICATE_EXPIRING;
     }
 
     private static String when(CertificateExpiry one, long now) {

@@ -4,10 +4,10 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.rules.DrillRule;
-import io.ashlar.metadata.catalog.rules.ExtentMembers;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DrillVolume;
+import io.ashlar.metadata.model.ExtentMembers;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.RewriteRow;
@@ -130,7 +130,7 @@ public final class ClusterHealth {
         }
         affected.add(extent.volume());
         int wanted = tables.volumes().get(extent.volume()).orElseThrow().policy().mirrors();
-        ExtentMembers members = ExtentMembers.of(tables, health.states(), extent);
+        ExtentMembers members = health.states().members(extent);
         if (!members.suspect().isEmpty() && ExtentMembers.servers(members.kept()).size() < wanted) {
             degradedIds.add(extent.volume());
             suspectExtents += ExtentMembers.servers(members.reachable()).size() < wanted ? 0 : 1;

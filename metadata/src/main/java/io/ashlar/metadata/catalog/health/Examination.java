@@ -3,8 +3,8 @@ package io.ashlar.metadata.catalog.health;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.catalog.rules.Availability;
-import io.ashlar.metadata.catalog.rules.ExtentMembers;
 import io.ashlar.metadata.catalog.rules.LeaseRule;
+import io.ashlar.metadata.model.ExtentMembers;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.FailureTolerance;
 import io.ashlar.metadata.model.LocationRow;
@@ -106,7 +106,7 @@ final class Examination {
     }
 
     private void examine(ExtentRow extent) {
-        ExtentMembers members = ExtentMembers.of(health.tables(), health.states(), extent);
+        ExtentMembers members = health.states().members(extent);
         Set<ServerId> copies = ExtentMembers.servers(members.kept());
         usable = Math.min(usable, copies.size());
         reachable = Math.min(reachable, ExtentMembers.servers(members.reachable()).size());

@@ -6,6 +6,8 @@ import io.ashlar.metadata.model.DeviceGrowth;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
+import io.ashlar.metadata.model.Remedy.Action;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
@@ -45,17 +47,17 @@ final class FillingDevices {
     }
 
     private static Problem problem(DeviceRow device, DeviceGrowth growth, long free) {
-        return new Problem(
-                Problem.DEVICE_FILLING,
+        return ProblemKind.DEVICE_FILLING.of(
                 device.server() + ":" + device.path(),
                 String.format(
                         Locale.ROOT,
-                        "device %s of server '%s' is full in %.1f days at its recent rate (%s free, %s more each day): add a device, so that the balancer moves mirrors there, or free at least %s by trimming or deleting volumes or snapshots, which 'ashlar df' lists",
+                        "device %s of server '%s' is full in %.1f days at its recent rate (%s free, %s more each day): add a device, so that the balancer moves mirrors there, or free at least %s by trimming or deleting volumes or snapshots, which %s lists",
                         device.path(),
                         device.server(),
                         growth.daysUntilFull(free),
                         new ByteSize(free),
                         new ByteSize(growth.bytesPerDay()),
-                        new ByteSize(NOTICE_DAYS * growth.bytesPerDay() - free)));
+                        new ByteSize(NOTICE_DAYS * growth.bytesPerDay() - free),
+                        Action.SHOW_SPACE.on()));
     }
 }

@@ -15,6 +15,7 @@ import io.ashlar.metadata.model.KnownPaths;
 import io.ashlar.metadata.model.NvmeConnection;
 import io.ashlar.metadata.model.PathCondition;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.table.TablesView;
@@ -159,8 +160,7 @@ public final class HostHealth {
     private static Problem missing(List<HostPaths> volumes) {
         HostPaths worst = Collections.min(volumes, Comparator.comparingInt(HostPaths::usable));
         List<PathCondition> missing = worst.in(PathCondition.State.MISSING);
-        return new Problem(
-                Problem.HOST_PATHS,
+        return ProblemKind.HOST_PATHS.of(
                 worst.host(),
                 "NVMe host %s has %s of %s paths to '%s'%s, and is not connected to %s: %s"
                         .formatted(
@@ -178,8 +178,7 @@ public final class HostHealth {
 
     private static Problem unauthenticated(List<HostPaths> volumes) {
         HostPaths first = volumes.getFirst();
-        return new Problem(
-                Problem.HOST_UNAUTHENTICATED,
+        return ProblemKind.HOST_UNAUTHENTICATED.of(
                 first.host(),
                 "NVMe host %s has a secret, but is connected to '%s'%s through %s without authentication, and a controller without the secret is removed at its next reconnect: %s"
                         .formatted(
@@ -201,8 +200,7 @@ public final class HostHealth {
         return new LastPathRule(tables, leader, server)
                 .lastingRisk()
                 .map(risk ->
-                        new Problem(
-                                Problem.LAST_PATH,
+                        ProblemKind.LAST_PATH.of(
                                 server.id().name(),
                                 "server '%s' is draining, but must not be stopped, because %s"
                                         .formatted(server.id(), risk)));

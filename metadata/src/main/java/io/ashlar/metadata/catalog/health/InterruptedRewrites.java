@@ -3,6 +3,8 @@ package io.ashlar.metadata.catalog.health;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
+import io.ashlar.metadata.model.Remedy.Action;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
@@ -21,10 +23,13 @@ final class InterruptedRewrites {
     }
 
     private static Problem describe(String volume, RewriteRow row) {
-        return new Problem(
-                Problem.REWRITE_INTERRUPTED,
+        return ProblemKind.REWRITE_INTERRUPTED.of(
                 volume,
-                "volume '%s' cannot be used, because its %s was interrupted: run 'ashlar rewrite finish %s' or 'ashlar rewrite undo %s'"
-                        .formatted(volume, row.source().description(), volume, volume));
+                "volume '%s' cannot be used, because its %s was interrupted: run %s or %s"
+                        .formatted(
+                                volume,
+                                row.source().description(),
+                                Action.FINISH_REWRITE.on(volume),
+                                Action.UNDO_REWRITE.on(volume)));
     }
 }

@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog.health;
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
@@ -49,8 +50,7 @@ record KeyUse(Map<MasterId, Long> volumes) {
     }
 
     private static Problem describe(ServerId server, MasterId master, long volumes) {
-        return new Problem(
-                Problem.KEY_MISSING,
+        return ProblemKind.KEY_MISSING.of(
                 server.name(),
                 "server '%s' lacks master key '%s' (%s), so it cannot take over %s: add the key to its --master-key file, and reload the server"
                         .formatted(

@@ -4,7 +4,6 @@ import io.ashlar.common.block.Blocks;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.catalog.rules.ExtentMembers;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.MirrorStates;
 import io.ashlar.metadata.catalog.rules.Views;
@@ -57,7 +56,7 @@ final class LostBlocks {
                         .toList();
         for (ExtentRow extent : extents) {
             List<List<DamagedPage>> mirrors =
-                    ExtentMembers.of(tables, states, extent).reachable().stream()
+                    states.members(extent).reachable().stream()
                             .map(at -> reported.getOrDefault(at.mirror(), List.of()))
                             .toList();
             if (!mirrors.isEmpty() && mirrors.stream().noneMatch(List::isEmpty)) {

@@ -1,9 +1,9 @@
 package io.ashlar.metadata.catalog.health;
 
-import io.ashlar.metadata.catalog.rules.ExtentMembers;
 import io.ashlar.metadata.catalog.rules.MirrorStates;
 import io.ashlar.metadata.catalog.rules.VolumeNames;
 import io.ashlar.metadata.model.ExtentCut;
+import io.ashlar.metadata.model.ExtentMembers;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.FailureTolerance;
 import io.ashlar.metadata.model.Origin;
@@ -115,12 +115,12 @@ final class Parents {
 
     private Dependency examine(ExtentCut cut, String name) {
         ExtentRow extent = tables.extents().get(cut.extent()).orElseThrow();
-        ExtentMembers members = ExtentMembers.of(tables, states, extent);
+        ExtentMembers members = states.members(extent);
         if (members.reachable().isEmpty()) {
             boolean stale =
                     extent.mirrors().stream()
                             .map(mirror -> tables.locations().get(mirror).orElseThrow())
-                            .anyMatch(at -> states.of(at) != MirrorStates.State.UNREACHABLE);
+                            .anyMatch(at -> states.of(at) != ExtentMembers.State.UNREACHABLE);
             return Dependency.of(
                     VolumeFault.of(
                             stale ? VolumeFault.Kind.PARENT_STALE : VolumeFault.Kind.NO_PARENT,

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.health;
 
-import io.ashlar.common.config.ShellWord;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
@@ -16,6 +15,9 @@ import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
+import io.ashlar.metadata.model.Remedy;
+import io.ashlar.metadata.model.Remedy.Action;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeExtent;
@@ -81,18 +83,16 @@ public final class Problems {
     }
 
     private static Optional<Problem> maintenance(ServerRow server) {
-        String exit = "'ashlar server maintenance exit " + server.id() + "'";
+        Remedy exit = Action.EXIT_MAINTENANCE.on(server.id());
         return server.maintenance()
                 .map(window -> {
                     String until = utc(window.untilMillis());
                     return window.expired()
-                            ? new Problem(
-                                    Problem.MAINTENANCE_EXPIRED,
+                            ? ProblemKind.MAINTENANCE_EXPIRED.of(
                                     server.id().name(),
                                     "the maintenance mode of server '%s' expired at %s, so repair is no longer delayed: run %s, or enter it again"
                                             .formatted(server.id(), until, exit))
-                            : new Problem(
-                                    Problem.MAINTENANCE,
+                            : ProblemKind.MAINTENANCE.of(
                                     server.id().name(),
                                     "server '%s' is in maintenance mode until %s: when the work is done, run %s"
                                             .formatted(server.id(), until, exit));
@@ -138,8 +138,7 @@ public final class Problems {
     }
 
     private static Problem slow(DeviceRow device) {
-        return new Problem(
-                Problem.SLOW_DEVICE,
+        return ProblemKind.SLOW_DEVICE.of(
                 device.server().name(),
                 "device %s of server '%s' is much slower than the others of its class, and %s"
                         .formatted(
@@ -148,10 +147,10 @@ public final class Problems {
                                 device.draining()
                                         ? "is being drained; when it is empty, replace its disk, and restart "
                                                 + device.server()
-                                        : "delays writes; check its disk, or move its mirrors with 'ashlar device drain %s %s'"
+                                        : "delays writes; check its disk, or move its mirrors with %s"
                                                 .formatted(
-                                                        device.server(),
-                                                        ShellWord.of(device.path()))));
+                                                        Action.DRAIN_DEVICE.on(
+                                                                device.server(), device.path()))));
     }
 
     /**
@@ -172,8 +171,7 @@ public final class Problems {
         String consequence = cutOff ? "; it gets no mirrors until this is fixed" : "";
         if (by.isEmpty()) {
             return Optional.of(
-                    new Problem(
-                            Problem.UNREACHABLE,
+                    ProblemKind.UNREACHABLE.of(
                             server.id().name(),
                             "server '%s' is alive, but does not reach most of the others%s: check its firewall and its certificate authority"
                                     .formatted(server.id(), consequence)));
@@ -183,8 +181,7 @@ public final class Problems {
                         .max(Comparator.comparing(ServerReport.Unreached::since))
                         .orElseThrow();
         return Optional.of(
-                new Problem(
-                        Problem.UNREACHABLE,
+                ProblemKind.UNREACHABLE.of(
                         server.id().name(),
                         "server '%s' is alive, but %s cannot reach it at %s, for %s s now (%s)%s: check its --peer address, its firewall and its certificate"
                                 .formatted(
@@ -261,16 +258,15 @@ public final class Problems {
                                                     ? " in a separate zone"
                                                     : "",
                                             unplaced.need());
-            return new Problem(
-                    Problem.STUCK,
+            return ProblemKind.STUCK.of(
                     server.id().name(),
-                    "server '%s' cannot be drained: %s of its mirrors have nowhere to go, because %s; add %s, or keep this one with 'ashlar server undrain %s'"
+                    "server '%s' cannot be drained: %s of its mirrors have nowhere to go, because %s; add %s, or keep this one with %s"
                             .formatted(
                                     server.id(),
                                     mirrors,
                                     why,
                                     few ? "a server" : "devices",
-                                    server.id()));
+                                    Action.UNDRAIN_SERVER.on(server.id())));
         });
     }
 

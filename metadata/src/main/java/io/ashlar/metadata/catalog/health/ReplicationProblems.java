@@ -4,6 +4,8 @@ import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.KeptPoint;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
+import io.ashlar.metadata.model.Remedy.Action;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.metadata.model.replication.ReplicationRow;
@@ -66,8 +68,7 @@ public final class ReplicationProblems {
             String failure = withoutRunner(tables).orElse(remote.failure());
             if (!failure.isEmpty()) {
                 problems.add(
-                        new Problem(
-                                Problem.REMOTE,
+                        ProblemKind.REMOTE.of(
                                 remote.name(),
                                 "replication from remote '%s' fails: %s"
                                         .formatted(remote.name(), failure)));
@@ -75,8 +76,7 @@ public final class ReplicationProblems {
         }
         missing.forEach(name ->
                 problems.add(
-                        new Problem(
-                                Problem.REMOTE,
+                        ProblemKind.REMOTE.of(
                                 name,
                                 "this cluster cannot pull from remote '%s', which a failback needs: see 'ashlar remote add --help'"
                                         .formatted(name))));
@@ -89,16 +89,14 @@ public final class ReplicationProblems {
     }
 
     private static Problem withoutPrimary(ReplicationRow row) {
-        return new Problem(
-                Problem.NO_PRIMARY,
+        return ProblemKind.NO_PRIMARY.of(
                 row.name(),
                 "replication group '%s' has no primary, so both clusters refuse its clients: run 'ashlar replication promote %s' on the one that is to serve them"
                         .formatted(row.name(), row.name()));
     }
 
     private static Problem damaged(ReplicationRow row) {
-        return new Problem(
-                Problem.REPLICA_DAMAGED,
+        return ProblemKind.REPLICA_DAMAGED.of(
                 row.name(),
                 "the replica of group '%s' has blocks that no reachable mirror can read: %s"
                         .formatted(
@@ -112,19 +110,17 @@ public final class ReplicationProblems {
 
     private static Problem kept(TablesView tables, HoldRow hold, SnapshotRow snapshot) {
         String name = Views.name(tables, snapshot.volume()) + "@" + snapshot.name();
-        return new Problem(
-                Problem.POINT_KEPT,
+        return ProblemKind.POINT_KEPT.of(
                 name,
                 "%s is kept by %s: copy what you need from it, and then give it up with 'ashlar hold release %s --force'"
                         .formatted(name, hold.owner(), hold.id()));
     }
 
     private static Problem split(ReplicationRow row) {
-        return new Problem(
-                Problem.SPLIT_BRAIN,
+        return ProblemKind.SPLIT_BRAIN.of(
                 row.name(),
-                "replication group '%s' has a split brain, because this cluster and remote '%s' have both been its primary: on the side that gives way, run 'ashlar replication rejoin %s'"
-                        .formatted(row.name(), row.remote(), row.name()));
+                "replication group '%s' has a split brain, because this cluster and remote '%s' have both been its primary: on the side that gives way, run %s"
+                        .formatted(row.name(), row.remote(), Action.REJOIN.on(row.name())));
     }
 
     private static Problem late(TablesView tables, ReplicationRow row, long nowMillis) {
@@ -139,8 +135,7 @@ public final class ReplicationProblems {
                                         "a transfer is in progress; see 'ashlar replication show "
                                                 + row.name()
                                                 + "'");
-        return new Problem(
-                Problem.REPLICATION_LAG,
+        return ProblemKind.REPLICATION_LAG.of(
                 row.name(),
                 "the replica of group '%s' %s %s s, with a period of %s: %s"
                         .formatted(

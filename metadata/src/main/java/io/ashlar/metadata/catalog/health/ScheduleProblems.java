@@ -15,6 +15,7 @@ import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.SelectedVolume;
 import io.ashlar.metadata.model.SelectorRow;
@@ -52,8 +53,7 @@ public final class ScheduleProblems {
         List<JobRow> jobs = tables.jobs().rows();
         if (!jobs.isEmpty() && tables.runners().rows().isEmpty()) {
             problems.add(
-                    new Problem(
-                            Problem.NO_RUNNER,
+                    ProblemKind.NO_RUNNER.of(
                             "",
                             "backups are scheduled, but no runner is alive: start 'ashlar runner'"));
         }
@@ -122,8 +122,7 @@ public final class ScheduleProblems {
         return schedule.volumes().stream()
                 .map(volume -> Views.name(tables, volume))
                 .map(name ->
-                        new Problem(
-                                Problem.SCHEDULE,
+                        ProblemKind.SCHEDULE.of(
                                 name,
                                 "the last snapshot of volume '%s' that was due every %s was not taken: %s"
                                         .formatted(name, schedule.every(), schedule.failure())))
@@ -136,8 +135,7 @@ public final class ScheduleProblems {
             return problems;
         }
         return List.of(
-                new Problem(
-                        Problem.SELECTOR_FAILING,
+                ProblemKind.SELECTOR_FAILING.of(
                         selector.text(),
                         "the schedules of selector %s have problems for %s; for example, %s. Remove the cause, and the next runs recover; see '%s schedules %s'"
                                 .formatted(
@@ -163,8 +161,7 @@ public final class ScheduleProblems {
         List<Problem> problems = new ArrayList<>();
         volumes.forEach((key, names) ->
                 problems.add(
-                        new Problem(
-                                Problem.SELECTOR_BLOCKED,
+                        ProblemKind.SELECTOR_BLOCKED.of(
                                 key.selector().text(),
                                 "selector %s cannot schedule %s for %s: %s"
                                         .formatted(
@@ -214,8 +211,7 @@ public final class ScheduleProblems {
             for (VolumeId volume : job.volumes()) {
                 String name = Views.name(tables, volume);
                 problems.add(
-                        new Problem(
-                                Problem.BACKUP,
+                        ProblemKind.BACKUP.of(
                                 name,
                                 "the scheduled backup of volume '%s' to %s %s"
                                         .formatted(
@@ -254,8 +250,7 @@ public final class ScheduleProblems {
             for (VolumeId volume : job.volumes()) {
                 String name = Views.name(tables, volume);
                 problems.add(
-                        new Problem(
-                                Problem.DRILL,
+                        ProblemKind.DRILL.of(
                                 name,
                                 "the restore drill of volume '%s' from %s %s"
                                         .formatted(

@@ -4,6 +4,7 @@ import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.Verdict;
 import java.util.ArrayList;
@@ -43,16 +44,14 @@ final class ServerProblems {
     }
 
     private static Problem hung(DeviceRow device) {
-        return new Problem(
-                Problem.DEVICE_HUNG,
+        return ProblemKind.DEVICE_HUNG.of(
                 device.server().name(),
                 "device %s of server '%s' has stopped completing requests: check its disk, and stop the server if the disk does not recover"
                         .formatted(device.path(), device.server()));
     }
 
     private static Problem full(DeviceRow device, String users) {
-        return new Problem(
-                Problem.DEVICE_FULL,
+        return ProblemKind.DEVICE_FULL.of(
                 device.server() + ":" + device.path(),
                 "device %s of server '%s' is full, so writes to the volumes with a mirror on it fail: add a device, or trim or delete volumes or snapshots%s"
                         .formatted(device.path(), device.server(), users));
@@ -69,8 +68,7 @@ final class ServerProblems {
     }
 
     private static Problem fullFileSystem(DeviceRow device) {
-        return new Problem(
-                Problem.DEVICE_FULL,
+        return ProblemKind.DEVICE_FULL.of(
                 device.server() + ":" + device.path(),
                 "device %s of server '%s' is full, so writes to the volumes with a mirror on it fail: other files have filled its file system before the device reached its size of %s; remove those files, or enlarge the file system"
                         .formatted(
@@ -81,8 +79,7 @@ final class ServerProblems {
 
     private static Problem down(String peer, int spare) {
         int at = peer.lastIndexOf('@');
-        return new Problem(
-                Problem.PEER_DOWN,
+        return ProblemKind.PEER_DOWN.of(
                 at < 0 ? peer : peer.substring(0, at),
                 "metadata peer %s does not answer the leader%s: start it again"
                         .formatted(

@@ -16,6 +16,7 @@ import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SpaceDemand;
 import io.ashlar.metadata.model.VolumeRow;
@@ -165,8 +166,7 @@ public final class SpaceWaits {
         String name = VolumeNames.of(tables, tables.volumes().get(volume).orElseThrow());
         found.putIfAbsent(
                 volume,
-                new Problem(
-                        Problem.WAITS_FOR_SPACE,
+                ProblemKind.WAITS_FOR_SPACE.of(
                         name,
                         "the %s of volume '%s' waits for space: %s; it continues by itself when you free space or add a device"
                                 .formatted(work, name, reason)));

@@ -16,6 +16,8 @@ import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
+import io.ashlar.metadata.model.Remedy.Action;
 import io.ashlar.metadata.model.ServerReport.DeviceSpace;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumePolicy;
@@ -117,11 +119,14 @@ final class SpareCapacity {
         own.forEach((device, known) ->
                 rebuild(device.id(), known.usedBytes(), MAX_MIRRORS / own.size()));
         return example.map(reason ->
-                new Problem(
-                        Problem.NO_SPARE_CAPACITY,
+                ProblemKind.NO_SPARE_CAPACITY.of(
                         lost.name(),
-                        "if server '%s' failed, mirrors with about %s of data could not be rebuilt for lack of space, such as %s, or delete volumes or snapshots, which 'ashlar df' lists"
-                                .formatted(lost, new ByteSize(unplacedBytes), reason)));
+                        "if server '%s' failed, mirrors with about %s of data could not be rebuilt for lack of space, such as %s, or delete volumes or snapshots, which %s lists"
+                                .formatted(
+                                        lost,
+                                        new ByteSize(unplacedBytes),
+                                        reason,
+                                        Action.SHOW_SPACE.on())));
     }
 
     /** Whether each other device could take all the lost mirrors, so that none need be read. */

@@ -11,6 +11,8 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
+import io.ashlar.metadata.model.Remedy.Action;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.StalledCopy;
@@ -50,7 +52,7 @@ final class StalledCopies {
                         : Optional.of(volume)
                                 .filter(_ -> FlattenRule.mustCopy(tables, volume))
                                 .map(_ -> ofFlatten(tables, volume, name));
-        return message.map(text -> new Problem(Problem.COPY_STALLED, name, text));
+        return message.map(text -> ProblemKind.COPY_STALLED.of(name, text));
     }
 
     private static Optional<String> ofMirror(TablesView tables, String volume, LocationRow at) {
@@ -59,13 +61,13 @@ final class StalledCopies {
             return Optional.empty();
         }
         return Optional.of(
-                "the copy of volume '%s' to device %s of server '%s' has not advanced for %s minutes, and is still retried: check that disk and the server's log, or rebuild its mirrors elsewhere with 'ashlar server drain %s'"
+                "the copy of volume '%s' to device %s of server '%s' has not advanced for %s minutes, and is still retried: check that disk and the server's log, or rebuild its mirrors elsewhere with %s"
                         .formatted(
                                 volume,
                                 tables.devices().get(at.device()).orElseThrow().path(),
                                 at.server(),
                                 StalledCopy.LIMIT.toMinutes(),
-                                at.server()));
+                                Action.DRAIN_SERVER.on(at.server())));
     }
 
     private static String ofFlatten(TablesView tables, VolumeRow volume, String name) {

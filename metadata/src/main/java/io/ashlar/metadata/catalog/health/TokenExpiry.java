@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog.health;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.ObjectNames;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.metadata.table.TablesView;
@@ -73,8 +74,7 @@ final class TokenExpiry {
     }
 
     private static Problem problem(TokenRow token, String successor, long nowMillis) {
-        return new Problem(
-                Problem.TOKEN_EXPIRING,
+        return ProblemKind.TOKEN_EXPIRING.of(
                 token.name(),
                 "API token '%s' %s at %s: if it is still needed, give its users a new one from 'ashlar token create %s%s'; then run 'ashlar token revoke %s'"
                         .formatted(

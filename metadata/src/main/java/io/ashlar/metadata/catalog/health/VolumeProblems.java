@@ -7,6 +7,8 @@ import io.ashlar.metadata.catalog.rules.VolumeNames;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
+import io.ashlar.metadata.model.Remedy.Action;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeRow;
@@ -33,8 +35,7 @@ final class VolumeProblems {
         return health.of(volume)
                 .outage()
                 .map(fault ->
-                        new Problem(
-                                Problem.UNAVAILABLE,
+                        ProblemKind.UNAVAILABLE.of(
                                 name,
                                 "%s is unavailable: %s; %s"
                                         .formatted(
@@ -47,8 +48,7 @@ final class VolumeProblems {
         return health.of(clone)
                 .fault(VolumeFault.Kind.PARENT_OVERRIDDEN)
                 .map(fault ->
-                        new Problem(
-                                Problem.PARENT_OVERRIDDEN,
+                        ProblemKind.PARENT_OVERRIDDEN.of(
                                 clone.name(),
                                 "reads of volume '%s' may fail: %s; %s"
                                         .formatted(
@@ -59,16 +59,14 @@ final class VolumeProblems {
 
     Problem writesWait(VolumeRow volume) {
         int copies = health.of(volume).usable();
-        return new Problem(
-                Problem.WRITES_WAIT,
+        return ProblemKind.WRITES_WAIT.of(
                 volume.name(),
-                "writes to volume '%s' wait: it has %s of the %s in-sync copies that it requires; bring back its other mirrors, or accept the risk with 'ashlar volume set %s --min-copies %s'"
+                "writes to volume '%s' wait: it has %s of the %s in-sync copies that it requires; bring back its other mirrors, or accept the risk with %s"
                         .formatted(
                                 volume.name(),
                                 copies,
                                 volume.policy().minCopies(),
-                                volume.name(),
-                                copies));
+                                Action.SET_MIN_COPIES.on(volume.name(), copies)));
     }
 
     Problem degraded(VolumeRow volume) {
@@ -94,8 +92,7 @@ final class VolumeProblems {
                                                         && !extent.retiring()
                                                                 .contains(at.mirror())));
         String name = VolumeNames.of(tables, volume);
-        return new Problem(
-                Problem.DEGRADED,
+        return ProblemKind.DEGRADED.of(
                 name,
                 "%s has %s of %s mirrors%s"
                         .formatted(

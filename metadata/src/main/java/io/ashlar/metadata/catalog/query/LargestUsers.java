@@ -13,6 +13,7 @@ import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.catalog.rules.VolumeNames;
 import io.ashlar.metadata.catalog.rules.VolumeSpace;
 import io.ashlar.metadata.catalog.space.SpaceUsers;
+import io.ashlar.metadata.model.Remedy.Action;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
@@ -93,7 +94,8 @@ public final class LargestUsers {
     public static String describe(TablesView tables, LeaderView leader, DeviceId device) {
         List<User> users = of(tables, leader, device, NAMED);
         return users.isEmpty()
-                ? "its largest users are not known yet, and 'ashlar df' will list them"
+                ? "its largest users are not known yet, and %s will list them"
+                        .formatted(Action.SHOW_SPACE.on())
                 : "its largest users are "
                         + users.stream()
                                 .map(LargestUsers::describe)

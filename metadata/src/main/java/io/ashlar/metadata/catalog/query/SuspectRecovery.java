@@ -1,9 +1,9 @@
 package io.ashlar.metadata.catalog.query;
 
 import io.ashlar.common.id.ServerId;
-import io.ashlar.metadata.catalog.rules.ExtentMembers;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.MirrorStates;
+import io.ashlar.metadata.model.ExtentMembers;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.Verdict;
@@ -55,9 +55,7 @@ final class SuspectRecovery {
             TablesView tables, LeaderView leader, MirrorStates states, VolumeRow volume) {
         List<ExtentMembers> extents =
                 volume.extents().stream()
-                        .map(id ->
-                                ExtentMembers.of(
-                                        tables, states, tables.extents().get(id).orElseThrow()))
+                        .map(id -> states.members(tables.extents().get(id).orElseThrow()))
                         .toList();
         if (extents.stream().anyMatch(members -> members.recoverable() != Verdict.YES)) {
             return Optional.empty();

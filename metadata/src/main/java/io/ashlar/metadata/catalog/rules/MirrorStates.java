@@ -3,6 +3,8 @@ package io.ashlar.metadata.catalog.rules;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.model.DeviceChecks;
+import io.ashlar.metadata.model.ExtentMembers;
+import io.ashlar.metadata.model.ExtentMembers.State;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ServerReport;
@@ -18,16 +20,6 @@ import java.util.stream.Stream;
  * reads them once, so that many mirrors can then be checked cheaply.
  */
 public final class MirrorStates {
-
-    /** What a takeover would find. */
-    public enum State {
-        TRUSTED,
-        /** It may have lost unflushed writes (guarantee P5 in protocol.md). */
-        SUSPECT,
-        /** It is reachable, but its server has not reported whether it is suspect. */
-        UNREPORTED,
-        UNREACHABLE
-    }
 
     private final Availability availability;
     private final Map<DeviceId, DeviceChecks> checked = new HashMap<>();
@@ -101,5 +93,10 @@ public final class MirrorStates {
                 .map(LocationRow::extent)
                 .distinct()
                 .map(id -> tables.extents().get(id).orElseThrow());
+    }
+
+    public ExtentMembers members(ExtentRow extent) {
+        return ExtentMembers.of(
+                extent, mirror -> tables.locations().get(mirror).orElseThrow(), this::of);
     }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.metadata.raft.leader;
 
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.OptionalLong;
@@ -60,23 +61,22 @@ public final class ProblemLogger {
     }
 
     private static String resolved(Key key) {
-        return switch (key.kind()) {
-            case Problem.BACKUP ->
+        return switch (ProblemKind.withId(key.kind()).orElse(null)) {
+            case BACKUP ->
                     "the scheduled backup of volume '%s' no longer has a problem"
                             .formatted(key.subject());
-            case Problem.DRILL ->
+            case DRILL ->
                     "the restore drill of volume '%s' no longer has a problem"
                             .formatted(key.subject());
-            case Problem.SLOW_DEVICE ->
-                    "server '%s' no longer has a slow device".formatted(key.subject());
-            case Problem.WAITS_FOR_SPACE ->
+            case SLOW_DEVICE -> "server '%s' no longer has a slow device".formatted(key.subject());
+            case WAITS_FOR_SPACE ->
                     "volume '%s' no longer waits for space".formatted(key.subject());
-            case Problem.COPY_STALLED ->
+            case COPY_STALLED ->
                     "volume '%s' no longer has a stalled copy".formatted(key.subject());
-            case Problem.NO_RUNNER -> "no backup schedule lacks a runner any more";
-            case Problem.UNREACHABLE ->
-                    "server '%s' is no longer unreachable".formatted(key.subject());
-            default -> "the problem '%s' of '%s' is resolved".formatted(key.kind(), key.subject());
+            case NO_RUNNER -> "no backup schedule lacks a runner any more";
+            case UNREACHABLE -> "server '%s' is no longer unreachable".formatted(key.subject());
+            case null, default ->
+                    "the problem '%s' of '%s' is resolved".formatted(key.kind(), key.subject());
         };
     }
 }

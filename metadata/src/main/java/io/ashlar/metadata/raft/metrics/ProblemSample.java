@@ -4,7 +4,7 @@ import io.ashlar.common.metrics.Meaning;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Problem;
-import java.lang.reflect.Field;
+import io.ashlar.metadata.model.ProblemKind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,7 +27,11 @@ record ProblemSample(
             problems.addAll(balance.problems());
         }
         Map<String, ProblemSample> all = new HashMap<>();
-        kinds().forEach(kind -> all.put(kind, new ProblemSample(0)));
+        for (ProblemKind kind : ProblemKind.values()) {
+            if (kind != ProblemKind.PEERS) { // only commands report that one
+                all.put(kind.id(), new ProblemSample(0));
+            }
+        }
         for (Problem problem : problems) {
             all.merge(
                     problem.kind(),
@@ -35,20 +39,5 @@ record ProblemSample(
                     (sum, _) -> new ProblemSample(sum.count + 1));
         }
         return all;
-    }
-
-    /** Returns the constants of {@link Problem}, except the kind that only commands report. */
-    private static List<String> kinds() {
-        List<String> kinds = new ArrayList<>();
-        for (Field field : Problem.class.getFields()) {
-            try {
-                if (field.get(null) instanceof String kind && !kind.equals(Problem.PEERS)) {
-                    kinds.add(kind);
-                }
-            } catch (IllegalAccessException e) {
-                throw new IllegalStateException(field.toString(), e);
-            }
-        }
-        return kinds;
     }
 }

@@ -10,7 +10,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.KnownPaths;
 import io.ashlar.metadata.model.MaintenanceWindow.Check;
-import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.raft.PeerState;
@@ -160,7 +160,7 @@ public final class ServerMaintenance {
                             .formatted(server));
         }
         return messages.stream()
-                .map(message -> new Warning(Problem.HOST_PATHS, server.name(), message))
+                .map(message -> new Warning(ProblemKind.HOST_PATHS.id(), server.name(), message))
                 .toList();
     }
 
@@ -196,7 +196,7 @@ public final class ServerMaintenance {
                     "server '%s' shares its machine with a metadata peer, and %s; start them first, or skip the check with --force"
                             .formatted(server, risk));
         }
-        return List.of(new Warning(Problem.PEERS, server.name(), risk));
+        return List.of(new Warning(ProblemKind.PEERS.id(), server.name(), risk));
     }
 
     /** A peer that has not answered yet is assumed to vote. */

@@ -7,6 +7,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.UnreadableRange;
 import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeView;
@@ -32,7 +33,7 @@ public final class BlockedCopies {
         this.metadata = metadata;
         this.stalled =
                 servers.problems().stream()
-                        .filter(problem -> problem.kind().equals(Problem.COPY_STALLED))
+                        .filter(problem -> problem.is(ProblemKind.COPY_STALLED))
                         .toList();
         this.ranges =
                 servers.reports().values().stream()

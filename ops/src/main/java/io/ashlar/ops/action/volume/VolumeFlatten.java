@@ -7,6 +7,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.Progress;
@@ -94,7 +95,7 @@ public final class VolumeFlatten {
     /** Returns the leader's reason if a copy of this volume waits for space. */
     private static Optional<String> spaceWait(Answer.Servers servers, VolumeView view) {
         return servers.problems().stream()
-                .filter(problem -> problem.kind().equals(Problem.WAITS_FOR_SPACE))
+                .filter(problem -> problem.is(ProblemKind.WAITS_FOR_SPACE))
                 .filter(problem -> problem.subject().equals(view.volume().name()))
                 .map(Problem::message)
                 .findFirst();

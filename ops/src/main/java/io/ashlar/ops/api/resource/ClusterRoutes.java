@@ -13,7 +13,7 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
-import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.ops.action.server.FreeCapacity;
@@ -179,7 +179,9 @@ final class ClusterRoutes {
         return new Health(
                 unknown.isEmpty()
                         && status.problems().stream()
-                                .allMatch(problem -> Problem.isAdvanceWarning(problem.kind()))
+                                .allMatch(problem ->
+                                        ProblemKind.severityOf(problem.kind())
+                                                == ProblemKind.Severity.ADVANCE_WARNING)
                         && status.volumesDegraded() == 0
                         && status.serversAlive() == status.servers(),
                 status.leader(),

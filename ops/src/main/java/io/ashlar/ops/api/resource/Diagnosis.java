@@ -25,7 +25,14 @@ record Diagnosis(
             @JsonPropertyDescription("What an operator can do; empty if nothing is needed.")
                     String advice,
             @JsonPropertyDescription("When it began, if an event records that.")
-                    Optional<String> since) {}
+                    Optional<String> since,
+            @JsonPropertyDescription("The actions that it advises.")
+                    Optional<List<Remedy>> remedies) {}
+
+    record Remedy(
+            @JsonPropertyDescription("Such as `DRAIN_SERVER`. Later versions may add more.")
+                    String action,
+            @JsonPropertyDescription("In the order of its command.") List<String> arguments) {}
 
     static Diagnosis of(Explanation explanation) {
         return new Diagnosis(
@@ -41,7 +48,11 @@ record Diagnosis(
                 finding.why(),
                 finding.doing(),
                 finding.todo(),
-                finding.sinceMillis().map(millis -> Instant.ofEpochMilli(millis).toString()));
+                finding.sinceMillis().map(millis -> Instant.ofEpochMilli(millis).toString()),
+                Optional.of(
+                        finding.remedies().stream()
+                                .map(one -> new Remedy(one.action().name(), one.arguments()))
+                                .toList()));
     }
 
     private static String word(Urgency urgency) {

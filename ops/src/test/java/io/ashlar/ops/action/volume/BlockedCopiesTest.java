@@ -7,6 +7,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.console.MemoryCluster;
@@ -24,7 +25,7 @@ class BlockedCopiesTest {
         VolumeView db = metadata.volume("db");
         VolumeView other = metadata.volume("other");
         Answer.Servers real = metadata.ask(new Query.ListServers(true), Answer.Servers.class);
-        Problem problem = new Problem(Problem.COPY_STALLED, "db", "it has stalled");
+        Problem problem = ProblemKind.COPY_STALLED.of("db", "it has stalled");
         BlockedCopies blocked =
                 new BlockedCopies(
                         metadata,

@@ -1,31 +1,34 @@
-/** Offers the commands that a finding names as actions, if the API has them. */
+/** Shows the remedies of a finding. */
 
 import { element } from '../../dom.js';
+import { anonymous } from '../session.js';
 import { buttons, link } from '../widgets.js';
 import { drain, exitMaintenance, rejoin, removeServer } from './cluster.js';
 import { endRewrite, flatten, lowerMinCopies } from './volumes.js';
 
-const ACTIONS = {
-  'server (drain|undrain) NAME': (verb, name) => drain(verb === 'drain', name),
-  'server maintenance exit NAME': exitMaintenance,
-  'server remove NAME': removeServer,
-  'rewrite (finish|undo) NAME': endRewrite,
-  'volume flatten NAME': flatten,
-  'volume set NAME --min-copies (\\d)': lowerMinCopies,
-  'replication rejoin NAME': rejoin,
+const button = (action) => [...buttons({ ...action, caption: action.title }).children];
+const devices = () => link('#servers', 'Open the devices');
+
+/** The control for each constant of Remedy.Action. */
+const CONTROLS = {
+  DRAIN_SERVER: (name) => button(drain(true, name)),
+  UNDRAIN_SERVER: (name) => button(drain(false, name)),
+  REMOVE_SERVER: (name) => button(removeServer(name)),
+  EXIT_MAINTENANCE: (name) => button(exitMaintenance(name)),
+  DRAIN_DEVICE: devices,
+  UNDRAIN_DEVICE: devices,
+  REMOVE_DEVICE: () => false, // only on the command line
+  FINISH_REWRITE: (name) => button(endRewrite('finish', name)),
+  UNDO_REWRITE: (name) => button(endRewrite('undo', name)),
+  FLATTEN: (name) => button(flatten(name)),
+  SET_MIN_COPIES: (name, copies) => button(lowerMinCopies(name, copies)),
+  REJOIN: (name) => button(rejoin(name)),
+  RUN_BACKUP: (name) => link(anonymous ? '#backups' : `#backups/${name}`, `Backups of ${name}`),
+  EXPLAIN: (name) => link(`#volume/${name}`, `Open ${name}`),
+  SHOW_SPACE: () => link('#volumes?sort=used', 'Largest volumes'),
 };
 
-/** The commands whose output or action is on another page. */
-const LINKS = {
-  'explain NAME': (name) => link(`#volume/${name}`, `Open ${name}`),
-  'backup run NAME': (name) => link(`#backups/${name}`, `Backups of ${name}`),
-  "device (?:un)?drain [^']+": () => link('#servers', 'Open the devices'),
-  df: () => link('#volumes?sort=used', 'Largest volumes'),
-};
-
-export function remedies({ what, todo }) {
-  const commands = [...new Set(`${what} ${todo}`.match(/'ashlar [^']+'/g))].join();
-  const found = (table) => Object.entries(table).flatMap(([pattern, make]) =>
-    [...commands.matchAll(`'ashlar ${pattern.replace('NAME', '(\\w[\\w.-]*)')}'`)].map((match) => make(...match.slice(1))));
-  return [element('div.buttons', {}, [...buttons(...found(ACTIONS).map((action) => ({ ...action, caption: action.title }))).children], found(LINKS))];
+/** A deleted volume, NAME~ID, has no page and no action. */
+export function remedies(finding) {
+  return [element('div.buttons', {}, finding.remedies?.map(({ action, arguments: values }) => !values[0]?.includes('~') && CONTROLS[action]?.(...values)))];
 }

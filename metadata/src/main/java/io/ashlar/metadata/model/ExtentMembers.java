@@ -1,15 +1,13 @@
-package io.ashlar.metadata.catalog.rules;
+package io.ashlar.metadata.model;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.metadata.model.ExtentRow;
-import io.ashlar.metadata.model.LocationRow;
-import io.ashlar.metadata.model.Verdict;
-import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -18,22 +16,34 @@ import java.util.stream.Stream;
  *
  * @param absent the members that are unreachable or were rolled back
  */
+@Internal
 public record ExtentMembers(
         List<LocationRow> trusted,
         List<LocationRow> suspect,
         List<LocationRow> unreported,
         List<LocationRow> absent) {
 
-    public static ExtentMembers of(TablesView tables, MirrorStates states, ExtentRow extent) {
+    /** What a takeover would find. */
+    public enum State {
+        TRUSTED,
+        /** It may have lost unflushed writes (guarantee P5 in protocol.md). */
+        SUSPECT,
+        /** It is reachable, but its server has not reported whether it is suspect. */
+        UNREPORTED,
+        UNREACHABLE
+    }
+
+    public static ExtentMembers of(
+            ExtentRow extent,
+            Function<MirrorId, LocationRow> locations,
+            Function<LocationRow, State> states) {
         ExtentMembers members =
                 new ExtentMembers(
                         new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         for (MirrorId mirror : extent.inSync()) {
-            LocationRow at = tables.locations().get(mirror).orElseThrow();
-            MirrorStates.State state =
-                    extent.rolledBack().contains(mirror)
-                            ? MirrorStates.State.UNREACHABLE
-                            : states.of(at);
+            LocationRow at = locations.apply(mirror);
+            State state =
+                    extent.rolledBack().contains(mirror) ? State.UNREACHABLE : states.apply(at);
             List<LocationRow> group =
                     switch (state) {
                         case TRUSTED -> members.trusted;
