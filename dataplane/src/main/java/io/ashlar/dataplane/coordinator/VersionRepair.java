@@ -165,7 +165,8 @@ final class VersionRepair {
         if (step == Step.WRITING && reply instanceof MirrorReply.Copied(long id)) {
             Copy copy = copies.remove(id);
             if (copy != null) {
-                noteRepaired(copy.to(), copy.block());
+                state.port.noted(
+                        new Note.BlockRepaired(state.extent(), copy.to().mirror(), copy.block()));
                 endIfWritten();
             }
             return copy != null;
@@ -230,10 +231,6 @@ final class VersionRepair {
         copies.put(id, new Copy(member, history.block()));
         state.send(
                 member, new MirrorRequest.CopyPage(id, BlockHistory.image(page, List.of(history))));
-    }
-
-    private void noteRepaired(MirrorSession member, long block) {
-        state.port.noted(new Note.BlockRepaired(state.extent(), member.mirror(), block));
     }
 
     private void endIfWritten() {
