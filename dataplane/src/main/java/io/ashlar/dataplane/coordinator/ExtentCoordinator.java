@@ -754,7 +754,7 @@ final class ExtentCoordinator implements Writes.Listener {
                     stepDown("every in-sync mirror failed or lost unflushed data");
                     return;
                 }
-                admission.releaseUnneeded();
+                admission.tick();
                 fenceAgain();
                 if (writes.inFlight() || reads.inFlight() || flushes.inFlight()) {
                     state.used();

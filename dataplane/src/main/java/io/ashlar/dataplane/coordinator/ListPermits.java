@@ -24,11 +24,16 @@ import java.util.Set;
 @Internal
 public final class ListPermits {
 
-    /** Each use has its own limit, so that short work never waits for long work. */
+    /**
+     * Each use has its own limit, so that short or urgent work never waits for other work. A copy
+     * is urgent while writes wait for it.
+     */
     enum Use {
         LISTING(2),
         SHORT_COPY(30),
         LONG_COPY(30),
+        URGENT_SHORT_COPY(30),
+        URGENT_LONG_COPY(30),
         CHECK(30);
 
         /** The time without progress after which a holder counts as stalled. */

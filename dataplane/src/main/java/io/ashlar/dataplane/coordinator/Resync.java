@@ -544,10 +544,11 @@ final class Resync {
 
     /**
      * Whether a retiring mirror may yet return to the in-sync set. It is deleted once the target
-     * has joined. The wait is limited, because the extent lacks a mirror meanwhile.
+     * has joined. The wait is limited, because the extent lacks a mirror meanwhile. The time that
+     * the retiring mirror spends behind other resyncs does not count.
      */
     private boolean awaitsRetiringMirror() {
-        long waited = target.catchUp().lostFor(state.now());
+        long waited = target.catchUp().lostFor(state.now() - admission.retiringQueuedNanos());
         return !state.retiring(target)
                 && waited < RETIRING_WAIT
                 && state.sessions().stream()
@@ -555,7 +556,8 @@ final class Resync {
                                 state.retiring(session)
                                         && !state.member(session)
                                         && state.wanted(session)
-                                        && session.state() != MirrorSession.State.FAILED);
+                                        && (session.state() != MirrorSession.State.FAILED
+                                                || admission.queued(session)));
     }
 
     /**

@@ -31,10 +31,13 @@ final class ResyncAdmission {
     private final int extentPages;
     private final Map<MirrorSession, Request> resyncs = new HashMap<>();
     private @Nullable Request check;
+    private long tickedAt;
+    private long retiringQueuedNanos;
 
     private final class Request {
         private final Use use;
         private final ListPermits.Permit permit;
+        private final boolean urgent = state.lacksCopies();
         private long blocks;
         private boolean refused;
         private long pauseNanos;
@@ -48,7 +51,7 @@ final class ResyncAdmission {
                                     state.row().volume(),
                                     new ListPermits.Disks(source(), target),
                                     pages,
-                                    preferred || state.lacksCopies());
+                                    preferred || urgent);
         }
 
         boolean granted() {
@@ -111,7 +114,7 @@ final class ResyncAdmission {
             // The list of an interrupted resync takes memory on the target until it is finished.
             request =
                     new Request(
-                            size == ResyncSize.SHORT ? Use.SHORT_COPY : Use.LONG_COPY,
+                            copyUse(size),
                             target.device(),
                             stale.pageCount(),
                             !target.stale().isEmpty());
@@ -119,6 +122,13 @@ final class ResyncAdmission {
         }
         request.blocks = stale.size();
         return request.granted();
+    }
+
+    private Use copyUse(ResyncSize size) {
+        if (state.lacksCopies()) {
+            return size == ResyncSize.SHORT ? Use.URGENT_SHORT_COPY : Use.URGENT_LONG_COPY;
+        }
+        return size == ResyncSize.SHORT ? Use.SHORT_COPY : Use.LONG_COPY;
     }
 
     /** Records what a running resync has left to copy. */
@@ -156,18 +166,40 @@ final class ResyncAdmission {
                         .anyMatch(request -> request.use != Use.LISTING || !request.granted());
     }
 
+    /** Whether a mirror waits for its turn, on this server or on its device. */
+    boolean queued(MirrorSession target) {
+        Request request = resyncs.get(target);
+        return request != null && (request.refused || !request.granted());
+    }
+
+    /** The total time for which a retiring mirror has been {@link #queued}. */
+    long retiringQueuedNanos() {
+        return retiringQueuedNanos;
+    }
+
     /**
-     * Releases the permits of mirrors that have joined, are unreachable or are no longer wanted.
+     * Releases the permits of mirrors that have joined, are unreachable or are no longer wanted. A
+     * queued request whose urgency has changed is withdrawn, so that it is made again.
      */
-    void releaseUnneeded() {
+    void tick() {
+        long elapsed = state.now() - tickedAt;
+        tickedAt += elapsed;
         if (resyncs.isEmpty()) {
             return;
         }
-        for (MirrorSession target : List.copyOf(resyncs.keySet())) {
-            if (!target.linkUp() || !state.wanted(target) || state.required(target)) {
-                release(target);
-            }
+        if (resyncs.keySet().stream()
+                .anyMatch(target -> state.retiring(target) && queued(target))) {
+            retiringQueuedNanos += elapsed;
         }
+        Map.copyOf(resyncs)
+                .forEach((target, request) -> {
+                    if (!target.linkUp()
+                            || !state.wanted(target)
+                            || state.required(target)
+                            || (request.urgent != state.lacksCopies() && queued(target))) {
+                        release(target);
+                    }
+                });
     }
 
     void release(MirrorSession target) {

@@ -13,6 +13,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.journal.Position;
+import io.ashlar.dataplane.journal.ResyncSize;
 import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
@@ -58,7 +59,7 @@ final class CoordinatorFixture implements CoordinatorPort {
     static final MirrorId C = new MirrorId(3);
 
     private static final long EPOCH = 5;
-    private static final long PAGES = 8;
+    private static final long PAGES = 2L * ResyncSize.NEGLIGIBLE_PAGES;
 
     private final Map<MirrorId, Long> rooms = new HashMap<>();
     private final Map<MirrorId, Long> lasts = new HashMap<>();
@@ -287,6 +288,14 @@ final class CoordinatorFixture implements CoordinatorPort {
         coordinator.tick();
         coordinator.confirm(() -> {}); // as an attaching client does
         pass(0);
+    }
+
+    /** Another volume takes all permits for resyncs from A to this mirror. */
+    ListPermits.Permit occupyPermits(MirrorId target) {
+        ListPermits.Disks disks =
+                new ListPermits.Disks(location(A).device(), location(target).device());
+        return budget.permits()
+                .request(ListPermits.Use.LISTING, new VolumeId(99), disks, 1 << 20, true);
     }
 
     private LocationRow location(MirrorId mirror) {

@@ -72,10 +72,14 @@ final class LargeVolume implements CoordinatorPort {
      * Starts the takeover.
      *
      * @param written the blocks that each extent has
-     * @param retiring whether the second mirrors are in sync and retiring, instead of new
+     * @param policy with one mirror, the second mirrors are in sync and retiring, instead of new
      */
     LargeVolume(
-            ListPermits permits, int targetDisk, int extents, BlockSet written, boolean retiring) {
+            ListPermits permits,
+            int targetDisk,
+            int extents,
+            BlockSet written,
+            VolumePolicy policy) {
         this.written = written;
         VolumeId id = new VolumeId(100L * targetDisk + extents);
         Map<MirrorId, LocationRow> locations = new HashMap<>();
@@ -90,7 +94,7 @@ final class LargeVolume implements CoordinatorPort {
                             .withHistory(List.of(new EpochStart(1, 1)), 0);
             rows.put(
                     extent,
-                    retiring
+                    policy.mirrors() == 1
                             ? row.withPlan(row.mirrors(), List.of(other), 1)
                             : row.withInSync(List.of(member)));
         }
@@ -101,7 +105,7 @@ final class LargeVolume implements CoordinatorPort {
                         extents * EXTENT_BYTES,
                         EXTENT_BYTES,
                         List.copyOf(rows.keySet()),
-                        new VolumePolicy(retiring ? 1 : 2, 1),
+                        policy,
                         Lease.NEVER);
         coordinator =
                 new VolumeCoordinator(

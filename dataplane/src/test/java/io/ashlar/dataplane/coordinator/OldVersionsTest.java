@@ -182,6 +182,24 @@ final class OldVersionsTest {
     }
 
     @Test
+    void aRetiringMirrorIsNotGivenUpWhileItWaitsBehindOtherResyncs() {
+        given("2! 9", "2 9");
+        fixture.linkBreaks(B);
+        block.serve(500);
+        moveBToC();
+        block.serve(15_000);
+        ListPermits.Permit others = fixture.occupyPermits(B);
+        fixture.linkReturns(B);
+        block.serve(610_000);
+        assertEquals(List.of(A), inSync());
+
+        others.release();
+        block.serve(10_000);
+        assertEquals(List.of(A, C), inSync());
+        assertEquals("2 9", block.on(C));
+    }
+
+    @Test
     void aRetiringMirrorThatNeverReturnsIsReplacedInTheEnd() {
         given("2! 9", "2 9");
         fixture.linkBreaks(B);

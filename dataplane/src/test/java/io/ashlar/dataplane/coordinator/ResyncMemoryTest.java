@@ -8,6 +8,7 @@ import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.dataplane.message.MirrorRequest;
+import io.ashlar.metadata.model.VolumePolicy;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,7 @@ final class ResyncMemoryTest {
     }
 
     private LargeVolume volume(int targetDisk, int extents, BlockSet written) {
-        volumes.add(new LargeVolume(permits, targetDisk, extents, written, false));
+        volumes.add(new LargeVolume(permits, targetDisk, extents, written, new VolumePolicy(2, 1)));
         return volumes.getLast();
     }
 
@@ -160,7 +161,8 @@ final class ResyncMemoryTest {
 
     @Test
     void retirementChecksTakeTurns() {
-        LargeVolume volume = new LargeVolume(permits, 1, 20, blocks(EXTENT_PAGES, 1), true);
+        LargeVolume volume =
+                new LargeVolume(permits, 1, 20, blocks(EXTENT_PAGES, 1), new VolumePolicy(1, 1));
         volumes.add(volume);
         pass(2);
         assertEquals(AT_ONCE, volume.listings);
@@ -170,5 +172,21 @@ final class ResyncMemoryTest {
         }
         assertFalse(volume.coordinator.resyncing());
         assertEquals(20, volume.listings);
+    }
+
+    @Test
+    void resyncsForWhichWritesWaitHaveALimitOfTheirOwn() {
+        full(1, 12);
+        pass(1);
+        volumes.add(
+                new LargeVolume(
+                        permits,
+                        1,
+                        8,
+                        blocks(EXTENT_PAGES, Blocks.PER_PAGE),
+                        new VolumePolicy(2, 1).withMinCopies(2)));
+        pass(2);
+
+        assertEquals(AT_ONCE, volumes.getLast().stale.size());
     }
 }
