@@ -57,7 +57,10 @@ public final class SpaceGrants {
                         .flatMap(device -> device.refusedCopies().stream())
                         .limit(SpaceDemand.MAX_REFUSED)
                         .toList(),
-                devices.stream().filter(LogStore::isFileSystemFull).map(LogStore::device).toList());
+                devices.stream()
+                        .filter(device -> device.isLimitedByOtherFiles(devices))
+                        .map(LogStore::device)
+                        .toList());
     }
 
     /** Whether {@link #poll} may learn anything. Thread-safe. */
@@ -65,7 +68,7 @@ public final class SpaceGrants {
         return reserving
                 || flattens.any()
                 || called.getAsBoolean()
-                || devices.stream().anyMatch(device -> !device.refusedCopies().isEmpty());
+                || devices.stream().anyMatch(LogStore::delaysResyncs);
     }
 
     /** Asks the leader, if that is due. Called by one thread. */

@@ -262,6 +262,14 @@ final class DeviceCore {
         return admission;
     }
 
+    StaleListLimit staleLists() {
+        return staleLists;
+    }
+
+    SpaceReservation reservation() {
+        return reservation;
+    }
+
     /** Returns the error if the device has failed. Thread-safe. */
     Optional<StoreAnswer.Failed> failure() {
         return failure;
@@ -528,7 +536,8 @@ final class DeviceCore {
             return;
         }
         if (record instanceof JournalRecord.ResyncStart start
-                && !staleLists.admits(mirror, start.stale())) {
+                && !staleLists.admits(
+                        mirror, start.stale(), admission.isAwaited(mirror.row.id()))) {
             refuse(reply, ErrorCode.UNAVAILABLE, "the device is busy with other resyncs");
             return;
         }

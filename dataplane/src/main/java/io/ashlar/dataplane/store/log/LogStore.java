@@ -23,6 +23,7 @@ import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.SpaceDemand;
 import java.io.IOException;
+import java.nio.file.FileStore;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,7 @@ public final class LogStore implements DeviceStore {
     private final AtomicLong copiedPages = new AtomicLong();
 
     private final DeviceThread thread;
+    private volatile Optional<FileStore> fileSystem = Optional.empty();
 
     private LogStore(DeviceThread thread) {
         this.thread = thread;
@@ -63,7 +65,9 @@ public final class LogStore implements DeviceStore {
         try {
             DirectoryFiles files = DirectoryFiles.hold(directory);
             try {
-                return open(files, cluster, DeviceEnvironment.of(directory), options);
+                LogStore store = open(files, cluster, DeviceEnvironment.of(directory), options);
+                store.fileSystem = FileSystemShare.find(directory);
+                return store;
             } catch (IOException | RuntimeException e) {
                 files.close();
                 throw e;
@@ -134,10 +138,25 @@ public final class LogStore implements DeviceStore {
         thread.core().admission().exempt(awaited);
     }
 
-    /** Returns whether a full file system limits the device's free space. Thread-safe. */
+    /**
+     * Returns whether files other than the server's devices limit this one's free space.
+     * Thread-safe.
+     */
     @Internal
-    public boolean isFileSystemFull() {
-        return thread.core().admission().isFileSystemFull();
+    public boolean isLimitedByOtherFiles(List<LogStore> devices) {
+        return thread.core().admission().isFileSystemFull()
+                && !share().isOvercommitted(devices.stream().map(LogStore::share).toList());
+    }
+
+    private FileSystemShare share() {
+        return new FileSystemShare(
+                fileSystem, capacityBytes(), thread.core().reservation().allocatedBytes());
+    }
+
+    /** Returns whether a resync waits for space, or behind other resyncs. Thread-safe. */
+    @Internal
+    public boolean delaysResyncs() {
+        return thread.core().staleLists().refusing() || !refusedCopies().isEmpty();
     }
 
     /** Returns the mirrors whose resync waits for space. Thread-safe. */

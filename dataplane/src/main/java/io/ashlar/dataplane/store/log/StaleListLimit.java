@@ -23,6 +23,8 @@ final class StaleListLimit {
     private long seconds;
     private long advancedAt;
     private long attemptedAt;
+    private long refusedAt;
+    private volatile boolean refusing;
 
     StaleListLimit(Device device) {
         this.device = device;
@@ -31,12 +33,22 @@ final class StaleListLimit {
     /** Called once a second. */
     void tick() {
         seconds++;
+        if (seconds - refusedAt >= STALL_SECONDS) {
+            refusing = false;
+        }
+    }
+
+    /** Whether a resync was refused recently. Thread-safe. */
+    boolean refusing() {
+        return refusing;
     }
 
     /**
      * Whether a mirror may start a resync with these stale blocks. One that was interrupted may.
+     *
+     * @param awaited whether writes wait for the mirror
      */
-    boolean admits(MirrorState mirror, BlockSet stale) {
+    boolean admits(MirrorState mirror, BlockSet stale, boolean awaited) {
         ResyncSize size = ResyncSize.of(stale);
         if (size == ResyncSize.NEGLIGIBLE || !mirror.stale.isEmpty()) {
             return true;
@@ -44,8 +56,10 @@ final class StaleListLimit {
         long pages = device.mirrors.values().stream().mapToLong(one -> one.stale.pageCount()).sum();
         // A returning mirror may free the space for which the other resyncs wait. A new one cannot.
         boolean returning = !mirror.last.equals(Position.START);
-        int limit = size == ResyncSize.SHORT || returning ? 2 * MAX_PAGES : MAX_PAGES;
+        int limit = MAX_PAGES * (awaited ? 3 : size == ResyncSize.SHORT || returning ? 2 : 1);
         if (pages >= limit && seconds - (returning ? advancedAt : attemptedAt) < STALL_SECONDS) {
+            refusedAt = seconds;
+            refusing = true;
             return false;
         }
         advancedAt = seconds;

@@ -24,10 +24,14 @@ import io.ashlar.metadata.model.MirrorReservation;
 import io.ashlar.metadata.model.SpaceDemand.RefusedCopy;
 import io.ashlar.metadata.model.SpaceLimits;
 import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -273,5 +277,21 @@ final class SpaceAdmissionTest {
 
         assertEquals(MIB - BYTES, writeUpTo(M2, MIB - BYTES));
         assertEquals(MIB, writeUpTo(M1, MIB));
+    }
+
+    @Test
+    void devicesThatOvercommitOneFileSystemAreNotOtherFiles() throws IOException {
+        Optional<FileStore> disk = Optional.of(Files.getFileStore(Path.of(".")));
+        FileSystemShare first = new FileSystemShare(disk, 900, 500);
+
+        assertTrue(
+                first.isOvercommitted(List.of(first, new FileSystemShare(disk, 900, 480)), 1000));
+        assertFalse(
+                first.isOvercommitted(List.of(first, new FileSystemShare(disk, 900, 300)), 1000));
+        assertFalse(
+                first.isOvercommitted(
+                        List.of(first, new FileSystemShare(Optional.empty(), 900, 480)), 1000));
+        FileSystemShare fitting = new FileSystemShare(disk, 990, 970);
+        assertFalse(fitting.isOvercommitted(List.of(fitting), 1000));
     }
 }

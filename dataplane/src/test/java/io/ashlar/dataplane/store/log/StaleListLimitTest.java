@@ -88,4 +88,12 @@ final class StaleListLimitTest {
         assertTrue(starts(20, EXTENT_BLOCKS));
         assertFalse(starts(21, EXTENT_BLOCKS));
     }
+
+    @Test
+    void aFirstCopyForWhichWritesWaitStartsAtOnce() {
+        device.admission().exempt(new MirrorId(20)::equals);
+
+        assertTrue(starts(20, EXTENT_BLOCKS));
+        assertFalse(starts(21, EXTENT_BLOCKS));
+    }
 }

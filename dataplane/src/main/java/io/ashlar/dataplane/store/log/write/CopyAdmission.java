@@ -49,6 +49,10 @@ final class CopyAdmission {
         awaited = mirrors;
     }
 
+    boolean isAwaited(MirrorId mirror) {
+        return awaited.test(mirror);
+    }
+
     /** Called before the start of a resync is appended. */
     void resyncStarts(MirrorState mirror) {
         if (mirror.stale.isEmpty() && !mirror.last.equals(Position.START)) {
@@ -75,7 +79,7 @@ final class CopyAdmission {
         }
         long allowance = Math.max(2 * SpaceLimits.FULL_BYTES, headroom / ALLOWANCE_DIVISOR);
         boolean exempt =
-                awaited.test(mirror.row.id())
+                isAwaited(mirror.row.id())
                         || (unreservedBytes < headroom - OVERSHOOT_BYTES
                                 && borrowedBytes + liveBytesAdded <= allowance);
         return left >= (exempt && !isFirstCopy(mirror) ? 0 : headroom);

@@ -62,6 +62,11 @@ public final class SpaceAdmission {
         copies.exempt(awaited);
     }
 
+    /** Returns whether writes wait for a mirror. */
+    public boolean isAwaited(MirrorId mirror) {
+        return copies.isAwaited(mirror);
+    }
+
     /** Replaces the reservations of rewrites. */
     public void reserve(List<MirrorReservation> reservations) {
         reserved.replace(reservations);

@@ -18,6 +18,7 @@ public final class SpaceReservation {
     private final Segments segments;
     private final IntSupplier ahead;
     private int preallocated;
+    private volatile long allocatedBytes;
     private boolean scarce;
 
     /**
@@ -32,6 +33,7 @@ public final class SpaceReservation {
         // again.
         long given = log.reserved() / segments.segmentBytes();
         this.preallocated = Math.clamp(given, segments.usedUpTo(), segments.planned());
+        this.allocatedBytes = segments.start(preallocated);
     }
 
     /**
@@ -46,6 +48,11 @@ public final class SpaceReservation {
         for (int segment = 0; more && segment < count; segment++) {
             more = log.reserve(segments.start(segment), bytes);
         }
+    }
+
+    /** Returns what the log takes of its file system. Thread-safe. */
+    public long allocatedBytes() {
+        return allocatedBytes;
     }
 
     /** Like {@link #extend}, but does nothing while the file system is known to be full. */
@@ -66,6 +73,9 @@ public final class SpaceReservation {
             refused = !log.reserve(segments.start(preallocated), segments.segmentBytes());
             preallocated += refused ? 0 : 1;
         }
+        if (preallocated != before) {
+            allocatedBytes = segments.start(preallocated);
+        }
         if (refused || scarce) {
             segments.limit(refused ? preallocated : segments.planned());
             scarce = refused;
@@ -78,6 +88,7 @@ public final class SpaceReservation {
     public void truncateTo(int count) throws IOException {
         log.truncate(segments.start(count));
         preallocated = Math.min(preallocated, count);
+        allocatedBytes = segments.start(preallocated);
         if (scarce) {
             segments.limit(preallocated);
         }
