@@ -106,7 +106,8 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private final Reconnects reconnects = new Reconnects();
     private final Repairs repairs = new Repairs();
     private final CopyWatch copies = new CopyWatch();
-    private final DeletedVolumeExpiry deletedVolumes = new DeletedVolumeExpiry();
+    private final DeletedVolumeExpiry deletedVolumes =
+            new DeletedVolumeExpiry(System.currentTimeMillis(), System.nanoTime());
     private final Balancer balancer = new Balancer();
     private final Schedules schedules = new Schedules();
     private final SpaceRelief space = new SpaceRelief();
@@ -497,7 +498,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             due.addAll(jobs.due(view, observed.nowMillis(), now));
             due.addAll(space.due(view, observed, now));
             due.addAll(MaintenanceExpiry.due(view, observed.nowMillis()));
-            due.addAll(deletedVolumes.due(view, observed.nowMillis()));
+            due.addAll(deletedVolumes.due(view, observed.nowMillis(), now));
             due.addAll(slowDevices.due(view, now));
             problemLogger.poll(() -> Reader.problems(view, observed), System::nanoTime);
         }

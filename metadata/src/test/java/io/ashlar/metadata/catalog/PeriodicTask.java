@@ -59,7 +59,9 @@ enum PeriodicTask {
                                     c.storage.withLargeSnapshots(c.group().observed()),
                                     c.nanos * SpaceOrder.LASTING.toSeconds());
                     case MAINTENANCE -> MaintenanceExpiry.due(c.tables, c.millis);
-                    case DELETED_VOLUMES -> new DeletedVolumeExpiry().due(c.tables, c.millis);
+                    case DELETED_VOLUMES ->
+                            new DeletedVolumeExpiry(0, 0)
+                                    .due(c.tables, c.millis, c.millis * 1_000_000);
                     case SLOW_DEVICES -> c.slowDevices.due(c.tables, c.nanos);
                 };
         due.forEach(c.storage::checkAutomatic);

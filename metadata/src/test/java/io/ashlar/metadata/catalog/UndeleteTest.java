@@ -52,7 +52,7 @@ class UndeleteTest {
     private static final Command.DeleteVolume DELETE = new Command.DeleteVolume("db", false, true);
 
     private final ApiCluster c = new ApiCluster();
-    private final DeletedVolumeExpiry expiry = new DeletedVolumeExpiry();
+    private final DeletedVolumeExpiry expiry = new DeletedVolumeExpiry(0, 0);
     private final VolumeId db = c.make("db");
     private final Command undelete = new Command.UndeleteVolume(db, "");
     private final Command purge = new Command.PurgeVolume(db, 0, "");
@@ -86,9 +86,13 @@ class UndeleteTest {
                 new DeletionSettings(Optional.of(Period.parse(text)), true));
     }
 
+    private List<Command> due(Tables tables, long millis) {
+        return expiry.due(tables, millis, millis * 1_000_000);
+    }
+
     private void pass(long millis) {
         c.now += millis;
-        expiry.due(c.tables, c.now).forEach(c::accepted);
+        due(c.tables, c.now).forEach(c::accepted);
     }
 
     private boolean exists(VolumeId id) {
@@ -236,10 +240,28 @@ class UndeleteTest {
     }
 
     @Test
+    void aForwardJumpOfTheClockDoesNotShortenThePeriod() {
+        DeletedVolumeExpiry leader =
+                new DeletedVolumeExpiry(c.now - HOUR_MILLIS, -HOUR_MILLIS * 1_000_000);
+        c.accepted(DELETE);
+        c.now += 1000 * HOUR_MILLIS;
+        c.make("later");
+        c.accepted(new Command.DeleteVolume("later", false));
+
+        for (long passed : List.of(0L, HOUR_MILLIS - 1, HOUR_MILLIS)) {
+            assertEquals(
+                    passed < HOUR_MILLIS ? 0 : 2,
+                    leader.due(c.tables, c.now + passed, passed * 1_000_000).size());
+        }
+        DeletedVolumeExpiry justBooted = new DeletedVolumeExpiry(c.now, 0);
+        assertEquals(List.of(), justBooted.due(c.tables, c.now, 0));
+    }
+
+    @Test
     void aDelayedPurgeSparesAVolumeThatWasUndeleted() {
         c.accepted(DELETE);
         c.now += HOUR_MILLIS;
-        Command due = expiry.due(c.tables, c.now).getFirst();
+        Command due = due(c.tables, c.now).getFirst();
         Event planned = c.plan(due);
         c.accepted(undelete);
         assertFalse(c.applies(planned));
@@ -367,8 +389,8 @@ class UndeleteTest {
         TableCopy.read(
                 c.tables, row -> TableCopy.put(imported, new NewBeginning(later / 1000).of(row)));
         TableCopy.complete(imported);
-        assertEquals(List.of(), expiry.due(imported, later + 167 * HOUR_MILLIS));
-        assertEquals(1, expiry.due(imported, later + 168 * HOUR_MILLIS).size());
+        assertEquals(List.of(), due(imported, later + 167 * HOUR_MILLIS));
+        assertEquals(1, due(imported, later + 168 * HOUR_MILLIS).size());
     }
 
     @Test
