@@ -12,9 +12,12 @@ import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.catalog.rules.VolumeSpace;
 import io.ashlar.metadata.model.DeletedVolume;
 import io.ashlar.metadata.model.DeviceMirror;
+import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.table.TablesView;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -90,12 +93,41 @@ final class RecoveryData {
                         .distinct()
                         .sorted(
                                 Comparator.comparing(Expendable::rank)
+                                        .thenComparing(largestTenantFirst(largest))
                                         .thenComparingLong(Expendable::atMillis))
                         .toList(),
                 largest.stream()
                         .collect(
                                 Collectors.toMap(
                                         each -> each.volume().row().id(), Holding::volume)));
+    }
+
+    /**
+     * Orders deleted volumes by what all those of their tenant hold. Otherwise a tenant that keeps
+     * filling and deleting volumes would displace the older ones of the others.
+     */
+    private Comparator<Expendable> largestTenantFirst(Collection<Holding> holdings) {
+        List<String> prefixes =
+                tables.tokens().rows().stream()
+                        .filter(token -> token.role() == Role.VOLUMES && !token.prefix().isEmpty())
+                        .map(TokenRow::prefix)
+                        .sorted()
+                        .toList();
+        Map<Expendable, String> tenants = new HashMap<>();
+        Map<String, Long> bytes = new HashMap<>();
+        for (Holding holding : holdings) {
+            if (holding.candidates().getFirst() instanceof Expendable.Volume deleted) {
+                String tenant =
+                        prefixes.stream()
+                                .filter(deleted.row().name()::startsWith)
+                                .findFirst()
+                                .orElse("");
+                tenants.put(deleted, tenant);
+                bytes.merge(tenant, holding.bytes(), Long::sum);
+            }
+        }
+        return Comparator.comparingLong(
+                data -> -bytes.getOrDefault(tenants.getOrDefault(data, ""), 0L));
     }
 
     private Stream<Expendable> candidates(VolumeId volume) {
