@@ -15,13 +15,17 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.catalog.space.SpaceOrder;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Feature;
+import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.SpaceDemand;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.replication.GroupRole;
 import io.ashlar.metadata.model.replication.PeerCall;
 import io.ashlar.metadata.model.replication.PointMarks;
@@ -35,6 +39,8 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests what the cluster gives up for space. Three devices hold a mirror of every volume, and are
@@ -79,6 +85,12 @@ class SpaceOrderTest {
     private void assertMailLosesItsSnapshot() {
         devices.run(LONG_ENOUGH);
         assertEquals(List.of(), snapshots(mail));
+    }
+
+    private void keepDeletedVolumes() {
+        cluster.accepted(
+                new Command.ConfigureDeletion(
+                        new DeletionSettings(Optional.of(new Period(86_400)), true)));
     }
 
     private String lastEvent() {
@@ -200,8 +212,9 @@ class SpaceOrderTest {
         assertEquals(List.of(small), snapshots(mail));
     }
 
-    @Test
-    void aMoveComesFirstUnlessItsTargetFails() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aMoveComesFirstUnlessItsTargetFailsOrItTakesTooLong(boolean fails) {
         mailHasALargeSnapshot();
         VolumeId web = cluster.make("web");
         cluster.accepted(Cluster.register(4, 1));
@@ -228,7 +241,13 @@ class SpaceOrderTest {
         }
         assertNothingGoes();
 
-        cluster.accepted(new Command.ExpireServer(Cluster.server(4), 1));
+        if (fails) {
+            cluster.accepted(new Command.ExpireServer(Cluster.server(4), 1));
+        } else {
+            assertEquals(
+                    List.of(),
+                    devices.run((int) SpaceOrder.MOVE_TIMEOUT.toSeconds() - 2 * LONG_ENOUGH));
+        }
         assertMailLosesItsSnapshot();
     }
 
@@ -236,9 +255,7 @@ class SpaceOrderTest {
     void aDeletedVolumeGoesBeforeAnOlderSnapshot() {
         mailHasALargeSnapshot();
         devices.store(db, span(0, 0, 200));
-        cluster.accepted(
-                new Command.ConfigureDeletion(
-                        new DeletionSettings(Optional.of(new Period(86_400)), true)));
+        keepDeletedVolumes();
         cluster.now += 1000;
         cluster.accepted(new Command.DeleteVolume("db", false));
 
@@ -249,13 +266,30 @@ class SpaceOrderTest {
     }
 
     @Test
+    void theDeletedVolumesOfOneTenantDoNotDisplaceThoseOfAnother() {
+        keepDeletedVolumes();
+        for (String prefix : List.of("a-", "b-")) {
+            cluster.token(prefix + "token", Role.VOLUMES, prefix, Quota.NONE);
+        }
+        for (String name : List.of("a-1", "b-1", "b-2")) {
+            devices.store(cluster.make(name), span(0, 0, 200));
+            cluster.now += 1000;
+            cluster.accepted(new Command.DeleteVolume(name, false));
+        }
+
+        devices.run(LONG_ENOUGH);
+
+        assertEquals(
+                List.of("mail", "db", "a-1", "b-2"),
+                cluster.tables.volumes().rows().stream().map(VolumeRow::name).toList());
+    }
+
+    @Test
     void aDeletedParentGoesOnlyTogetherWithItsDeletedClone() {
         cluster.snapshot(db);
         cluster.accepted(ApiCluster.cloneOf("db", "vm"));
         devices.store(db, span(0, 1, 200));
-        cluster.accepted(
-                new Command.ConfigureDeletion(
-                        new DeletionSettings(Optional.of(new Period(86_400)), true)));
+        keepDeletedVolumes();
         cluster.accepted(new Command.DeleteSnapshot("db", "s"));
         cluster.accepted(new Command.DeleteVolume("db", false));
         assertNothingGoes();

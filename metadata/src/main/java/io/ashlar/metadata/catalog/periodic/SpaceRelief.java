@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -33,11 +34,13 @@ public final class SpaceRelief {
 
     private final Map<DeviceId, Sample> recent = new HashMap<>();
     private final Map<DeviceId, Sample> shortSince = new HashMap<>();
+    private Map<DeviceId, Long> nearlyFullSince = Map.of();
 
     /** Resets the measurements after an election. */
     public void restart() {
         recent.clear();
         shortSince.clear();
+        nearlyFullSince = Map.of();
     }
 
     /** Returns the commands to propose now. */
@@ -50,8 +53,20 @@ public final class SpaceRelief {
                         () -> SpaceWaits.repairWaits(tables, leader));
         List<Command> due = new ArrayList<>(disposable.commands());
         shortSince.keySet().removeAll(disposable.devices());
+        nearlyFullSince =
+                DeviceRoom.all(leader).stream()
+                        .filter(DeviceRoom::isNearlyFull)
+                        .map(DeviceRoom::id)
+                        .distinct()
+                        .collect(
+                                Collectors.toMap(
+                                        id -> id, id -> nearlyFullSince.getOrDefault(id, now)));
+        Predicate<DeviceId> overdue =
+                id ->
+                        now - nearlyFullSince.getOrDefault(id, now)
+                                >= SpaceOrder.MOVE_TIMEOUT.toNanos();
         // One device at a time: its deletions may relieve the devices of the other mirrors too.
-        longestShortage(order.unrelieved(), now)
+        longestShortage(order.unrelieved(overdue), now)
                 .ifPresent(device -> {
                     SpaceOrder.Deletions deletions = order.deleteRecoveryData(device);
                     due.addAll(deletions.commands());

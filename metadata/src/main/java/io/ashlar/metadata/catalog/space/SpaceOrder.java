@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -53,6 +54,9 @@ public final class SpaceOrder {
 
     /** How long a device must be {@linkplain #unrelieved unrelieved} before the last step. */
     public static final Duration LASTING = Duration.ofSeconds(30);
+
+    /** How long moves off a nearly full device may postpone the last step. */
+    public static final Duration MOVE_TIMEOUT = Duration.ofMinutes(15);
 
     /** The most unsettled extents that are searched for mirrors that are moving. */
     private static final int MAX_UNSETTLED = 4096;
@@ -199,8 +203,10 @@ public final class SpaceOrder {
      * Returns the devices that the cluster's own data has nearly filled, and that neither
      * compression nor a move is about to relieve. A server of an earlier release does not say who
      * filled a device.
+     *
+     * @param overdue tests for the devices that have been nearly full for {@link #MOVE_TIMEOUT}
      */
-    public List<DeviceRoom> unrelieved() {
+    public List<DeviceRoom> unrelieved(Predicate<DeviceId> overdue) {
         List<DeviceRoom> found = new ArrayList<>(devices);
         found.removeIf(device ->
                 !device.isNearlyFull()
@@ -211,7 +217,8 @@ public final class SpaceOrder {
             Availability availability = new Availability(tables, leader.cutOff());
             Set<DeviceId> sources = sourcesOfMoves(availability);
             found.removeIf(device ->
-                    sources.contains(device.id()) || availability.missing().contains(device.id()));
+                    (sources.contains(device.id()) && !overdue.test(device.id()))
+                            || availability.missing().contains(device.id()));
         }
         return found;
     }
