@@ -88,6 +88,9 @@ public enum Feature {
     REPLICATED_SETTINGS(14, 0),
     /** Compressed volumes. To the metadata peers, the setting is a label. */
     COMPRESSION(8, 8),
+
+    /** Reservations that devices count in compressed bytes. */
+    COMPRESSED_RESERVATIONS(1, 9),
     /** Roles of replication, and lost blocks of snapshots, in the conditions of volumes. */
     REPLICA_HEALTH(14, 0),
     /** Reports of full file systems, and records of the points that are dropped for space. */

@@ -5,6 +5,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.RewriteProgress.Undo;
 import io.ashlar.metadata.model.RewriteRow;
@@ -50,9 +51,6 @@ final class RewriteSpace {
 
     /** The longest wait for devices that are compressing or reclaiming data. */
     private static final Duration GROWTH_TIMEOUT = Duration.ofMinutes(1);
-
-    /** The feature level from which a server keeps a reservation in compressed bytes. */
-    private static final int SERVER_LEVEL = 9;
 
     private final ClusterAccess cluster;
     private final RewriteAttempt attempt;
@@ -175,7 +173,7 @@ final class RewriteSpace {
 
     private boolean keepCompressedSizes(Set<DeviceId> devices) {
         return reports()
-                .filter(report -> report.abilities() < SERVER_LEVEL)
+                .filter(report -> !Feature.COMPRESSED_RESERVATIONS.supportedBy(report))
                 .flatMap(report -> report.devices().stream())
                 .noneMatch(space -> devices.contains(space.device()));
     }
