@@ -13,6 +13,8 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.DamagedPage;
+import io.ashlar.metadata.model.DeviceChecks;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.KnownSizes;
@@ -68,6 +70,9 @@ final class PairStorage {
      * is a failure, because the leader knew enough to prevent it.
      */
     boolean stopsAtHeadroom;
+
+    /** The volumes whose first block is bad on every mirror, also in their snapshots. */
+    Set<VolumeId> damaged = Set.of();
 
     private boolean filledByClients;
 
@@ -294,13 +299,24 @@ final class PairStorage {
             }
         }
         List<ServerLoad.MirrorSize> mirrors = new ArrayList<>();
+        List<DamagedPage> pages = new ArrayList<>();
         for (LocationRow at : tables.locations().rows()) {
             if (at.server().equals(server) && stored(at.mirror()) > 0) {
                 mirrors.add(new ServerLoad.MirrorSize(at.mirror(), stored(at.mirror())));
+                if (damaged.contains(tables.extents().get(at.extent()).orElseThrow().volume())) {
+                    pages.add(
+                            new DamagedPage(at.mirror(), 0, List.of(1L), -1, DamagedPage.CURRENT));
+                }
             }
         }
+        ServerLoad load = ServerLoad.NONE.withMirrors(mirrors).withDemand(demand);
+        List<DeviceId> checked = spaces.stream().map(ServerReport.DeviceSpace::device).toList();
         return new ServerReport("", List.of(), spaces)
                 .withAbilities(ServerReport.ABILITIES)
-                .withLoad(ServerLoad.NONE.withMirrors(mirrors).withDemand(demand));
+                .withLoad(
+                        pages.isEmpty()
+                                ? load
+                                : load.withDeviceChecks(
+                                        new DeviceChecks(checked, List.of(), List.of(), pages)));
     }
 }

@@ -9,8 +9,12 @@ import static org.junit.jupiter.api.Assertions.fail;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.health.Health;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeCondition;
+import io.ashlar.metadata.model.VolumeFault;
+import io.ashlar.metadata.model.VolumeRow;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -137,6 +141,33 @@ class PairsTest {
         }
     }
 
+    /** The servers' reports are older than the second command, and may name what it has removed. */
+    @ParameterizedTest
+    @EnumSource
+    void noCommandHidesABlockThatIsLostHalfway(LongOperation first) {
+        Situation situation = new Situation(first, Space.ROOM, Timing.HALFWAY, List.of());
+        PairCluster planner = situation.withLostBlocks();
+        for (Event event : planner.planAll(PairCommands.of(planner))) {
+            PairCluster cluster = situation.withLostBlocks();
+            cluster.apply(event);
+
+            if (cluster.tables.volumes().get(cluster.db).filter(VolumeRow::live).isEmpty()) {
+                continue;
+            }
+            Health health = new Health(cluster.tables, cluster.group().view(), Set.of());
+            VolumeCondition db = health.of(cluster.volume(cluster.db));
+            boolean known = db.reachable() > 0;
+            assertEquals(
+                    known,
+                    db.fault(VolumeFault.Kind.UNREADABLE_BLOCK).isPresent(),
+                    event::toString);
+            assertEquals(
+                    known && cluster.snapshots(cluster.db).stream().anyMatch(SnapshotRow::taken),
+                    db.fault(VolumeFault.Kind.SNAPSHOT_DAMAGED).isPresent(),
+                    event::toString);
+        }
+    }
+
     /** Each command is planned both before and after the deletion, and applied after it. */
     @Test
     void onlyAPurgeKeepsADeletedVolumeFromComingBackWhole() {
@@ -247,6 +278,13 @@ class PairsTest {
             PairCluster cluster = beforeBeginning();
             assertTrue(first.begin(cluster), "it is refused");
             assertTrue(advance(cluster), "it does not get halfway");
+            return cluster;
+        }
+
+        private PairCluster withLostBlocks() {
+            PairCluster cluster = afterBeginning();
+            cluster.storage.damaged = Set.of(cluster.base, cluster.db);
+            cluster.report();
             return cluster;
         }
 
