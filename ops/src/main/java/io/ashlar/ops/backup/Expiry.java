@@ -47,6 +47,7 @@ final class Expiry {
             for (List<Root> owned :
                     group.stream().collect(Collectors.groupingBy(Root::owner)).values()) {
                 kept.addAll(keptAfterChecks(owned));
+                kept.addAll(keptWithoutUnprotected(owned));
             }
             backups.stream().filter(Predicate.not(kept::contains)).forEach(expired::add);
         }
@@ -62,6 +63,19 @@ final class Expiry {
         return roots.stream().filter(operators).anyMatch(root -> root.name().equals(made.name()))
                 ? roots
                 : roots.stream().filter(operators.negate()).toList();
+    }
+
+    /**
+     * The backups of an unprotected schedule may be a tenant's, so they displace none of the
+     * operator's. They still expire as the operator adds newer ones.
+     */
+    private Set<Backup> keptWithoutUnprotected(List<Root> roots) {
+        List<Root> others =
+                roots.stream().filter(root -> !root.records(BackupOwner.UNKNOWN)).toList();
+        return others.size() < roots.size()
+                        && others.stream().anyMatch(root -> root.records(BackupOwner.OPERATOR))
+                ? keptAfterChecks(others)
+                : Set.of();
     }
 
     private Set<Backup> keptAfterChecks(List<Root> roots) {

@@ -77,4 +77,13 @@ class BackupOwnersTest {
         assertEquals(List.of("o1", "o2", "s2"), model.names());
         model.assertRestores("o1", "o2", "s2");
     }
+
+    @Test
+    void theOperatorsPruneDoesNotCountTheBackupsOfAnUnprotectedSchedule() {
+        Stream.of("o1", "o2", "o3").forEach(name -> create(name, BackupOwner.OPERATOR));
+        Stream.of("s1", "s2", "s3").forEach(name -> create(name, BackupOwner.UNKNOWN));
+
+        assertEquals(List.of("o1", "s1"), model.backups().prune(ModelVolume.NAME, 2).deleted());
+        model.assertRestores("o2", "o3", "s2", "s3");
+    }
 }
