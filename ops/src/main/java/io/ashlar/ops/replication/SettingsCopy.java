@@ -52,9 +52,11 @@ final class SettingsCopy {
             return "renaming-" + id.value();
         }
 
-        boolean needsName() {
+        boolean needsName(List<String> outdated) {
             return !own.name().equals(source.name())
-                    && (own.name().equals(previous.name()) || own.name().equals(temporaryName()));
+                    && (own.name().equals(previous.name())
+                            || own.name().equals(temporaryName())
+                            || outdated.contains(own.name()));
         }
     }
 
@@ -128,11 +130,11 @@ final class SettingsCopy {
             members.add(member);
         }
         copySchedules(known, source, members);
-        copyNames(members);
-        if (!source.equals(known.peer())) {
+        List<String> outdated = copyNames(members, known.peer().outdatedNames());
+        GroupSettings peer = new GroupSettings(source.volumes(), source.schedules(), outdated);
+        if (!peer.equals(known.peer())) {
             metadata.submit(
-                    new Command.RecordPeerSettings(row.name(), row.id(), source),
-                    Answer.Done.class);
+                    new Command.RecordPeerSettings(row.name(), row.id(), peer), Answer.Done.class);
         }
     }
 
@@ -253,10 +255,11 @@ final class SettingsCopy {
 
     /**
      * Old names are freed in a step of their own, which is refused while a server is down, and is
-     * repeated.
+     * repeated. Returns the names that could not be changed.
      */
-    private void copyNames(List<Member> members) {
-        List<Member> renamed = members.stream().filter(Member::needsName).toList();
+    private List<String> copyNames(List<Member> members, List<String> outdated) {
+        List<Member> renamed =
+                members.stream().filter(member -> member.needsName(outdated)).toList();
         for (Member member : renamed) {
             if (renamed.stream().anyMatch(other -> other.source.name().equals(member.own.name()))) {
                 rename(member, member.temporaryName(), true);
@@ -271,6 +274,10 @@ final class SettingsCopy {
             rename(member, member.source.name(), false);
             freeNames(member);
         }
+        return renamed.stream()
+                .filter(member -> volume(member.id).name().equals(member.own.name()))
+                .map(member -> member.own.name())
+                .toList();
     }
 
     private void freeNames(Member member) {

@@ -208,4 +208,17 @@ class SettingsCopyTest {
 
         assertNames("500 IOPS", warnings().getFirst());
     }
+
+    @Test
+    void aRefusedRenameIsRepeatedUntilTheNameIsFree() {
+        assertFollows();
+        replica.createVolume("taken");
+        primary.accept(new Command.RenameVolume("data", "taken", true));
+        cycle(replica, primary);
+        cycle(replica, primary);
+        assertNames("the name 'taken'", warnings().getFirst());
+
+        replica.accept(new Command.RenameVolume("taken", "other", true));
+        assertFollows();
+    }
 }

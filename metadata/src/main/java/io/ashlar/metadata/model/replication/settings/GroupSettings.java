@@ -3,8 +3,14 @@ package io.ashlar.metadata.model.replication.settings;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import java.util.List;
 
-/** The settings of a group's volumes at one cluster, and their snapshot schedules. */
-public record GroupSettings(List<MemberSettings> volumes, List<MemberSchedule> schedules) {
+/**
+ * The settings of a group's volumes at one cluster, and their snapshot schedules.
+ *
+ * @param outdatedNames in a replica's record of its primary, the replica's volumes whose rename was
+ *     refused; otherwise empty
+ */
+public record GroupSettings(
+        List<MemberSettings> volumes, List<MemberSchedule> schedules, List<String> outdatedNames) {
 
     public static final GroupSettings UNKNOWN = new GroupSettings(List.of(), List.of());
 
@@ -12,6 +18,7 @@ public record GroupSettings(List<MemberSettings> volumes, List<MemberSchedule> s
     public GroupSettings {
         volumes = List.copyOf(volumes);
         schedules = List.copyOf(schedules);
+        outdatedNames = List.copyOf(outdatedNames);
         int count = volumes.size();
         if (count > ReplicationRow.MAX_VOLUMES
                 || schedules.stream()
@@ -22,5 +29,9 @@ public record GroupSettings(List<MemberSettings> volumes, List<MemberSchedule> s
             throw new IllegalArgumentException(
                     "a group has too many volumes, or an invalid schedule");
         }
+    }
+
+    public GroupSettings(List<MemberSettings> volumes, List<MemberSchedule> schedules) {
+        this(volumes, schedules, List.of());
     }
 }
