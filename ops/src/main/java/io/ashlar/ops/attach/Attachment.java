@@ -1,5 +1,6 @@
 package io.ashlar.ops.attach;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -320,9 +322,15 @@ public final class Attachment implements AutoCloseable {
      * @param evenInUse whether to skip the flush and detach even a mounted device, which loses its
      *     unsynced writes
      * @throws StorageException {@code NOT_FOUND} if nothing is attached, {@code IN_USE} if it is
-     *     mounted, {@code IO} if it was detached although the flush failed
+     *     mounted
      */
     public static void end(NbdDevice device, boolean evenInUse) {
+        end(device, evenInUse, LOG::warn);
+    }
+
+    /** Like {@link #end(NbdDevice, boolean)}, and passes on the warning of a failed flush. */
+    @Internal
+    public static void end(NbdDevice device, boolean evenInUse, Consumer<String> warnings) {
         try (NbdDriver driver = NbdDriver.open()) {
             if (!driver.attached(device)) {
                 throw new StorageException(ErrorCode.NOT_FOUND, "nothing is attached to " + device);
@@ -334,8 +342,7 @@ public final class Attachment implements AutoCloseable {
             Optional<String> failure = evenInUse ? Optional.empty() : flush(device);
             driver.detach(device);
             if (failure.isPresent()) {
-                throw new StorageException(
-                        ErrorCode.IO,
+                warnings.accept(
                         "%s is detached, but its last writes may not be durable: %s"
                                 .formatted(device, failure.get()));
             }

@@ -54,7 +54,7 @@ final class Subcommands {
         all.put("hold", () -> new HoldCommands(session));
         all.put("bench", () -> new BenchCommand(session, err));
         all.put("attach", () -> new AttachCommand(session));
-        all.put("detach", () -> new DetachCommand(session));
+        all.put("detach", () -> new DetachCommand(session, err));
         all.put("server", () -> new ServerCommand(session));
         all.put("status", () -> new StatusCommand(session));
         all.put("explain", () -> new ExplainCommand(session));
