@@ -1,21 +1,29 @@
 package io.ashlar.ops.replication;
 
 import static io.ashlar.ops.replication.GroupWorkerTest.write;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.common.block.Blocks;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.DeletionSettings;
+import io.ashlar.metadata.model.VolumeCompression;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.replication.GroupRole;
+import io.ashlar.metadata.model.replication.PointMarks;
 import io.ashlar.metadata.model.replication.ReplicationPoint;
 import io.ashlar.metadata.model.replication.ReplicationSettings;
 import io.ashlar.metadata.model.replication.RoleChange;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
@@ -128,5 +136,44 @@ class ReplicaSpaceTest {
         assertFalse(catchesUp());
         assertEquals(before, replica.state().points());
         GroupWorkerTest.assertNames("--keep", replica.group().status().failure());
+    }
+
+    @Test
+    void aCompressedReplicaReservesTheSizeAfterCompression() {
+        long size = 16 << 20;
+        replica.accept(
+                new Command.CreateVolume(new UUID(7, 7), "text", size, 0, new VolumePolicy(1, 1)));
+        VolumeRow volume =
+                replica.volume("text").volume().withLabels(Map.of(VolumeCompression.LABEL, "zstd"));
+        PointReader text =
+                new PointReader() {
+                    @Override
+                    public ChangeList changes(Optional<String> since, long from) {
+                        return new ChangeList(
+                                List.of(new ChangedRange(0, size, true)), ChangeList.END);
+                    }
+
+                    @Override
+                    public byte[] read(List<ChangedRange> ranges) {
+                        return "a".repeat(ranges.size() * Blocks.SIZE).getBytes(UTF_8);
+                    }
+                };
+        PointCopy.Side source =
+                new PointCopy.Side(
+                        _ -> text,
+                        new PointMarks(1, 1, List.of("mark"), List.of(size)),
+                        Optional.empty());
+        PointCopy copy =
+                new PointCopy(
+                        source,
+                        Optional.empty(),
+                        List.of(ChangeList.NONE),
+                        List.of(volume),
+                        replica);
+
+        long reserved =
+                copy.plan(Optional.empty()).orElseThrow().reserved().getFirst().totalBytes();
+
+        assertTrue(reserved < size / 2, reserved + " bytes");
     }
 }

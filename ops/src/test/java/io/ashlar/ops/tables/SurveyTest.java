@@ -9,13 +9,20 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.Lineage;
+import io.ashlar.metadata.model.TableRow;
+import io.ashlar.metadata.model.VolumeCompression;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.action.TableFiles;
 import io.ashlar.ops.tables.ServerWords.DeviceWords;
 import io.ashlar.ops.tables.ServerWords.MirrorWords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -115,5 +122,29 @@ class SurveyTest {
         Files.writeString(file, Files.readString(file).replace("77000", "78000"));
         StorageException e = assertThrows(StorageException.class, () -> Survey.read(file));
         assertEquals(ErrorCode.CORRUPT, e.code());
+    }
+
+    @Test
+    void rebuiltTablesKeepCompression() {
+        Path file = directory.resolve("a.json");
+        Path tables = directory.resolve("tables");
+        Survey.write(file, withMirror(List.of(Lineage.NONE)), new CompressedVolumes(List.of(2L)));
+
+        TableFiles.rebuild(
+                List.of(file),
+                new Rebuild.Answers(
+                        Set.of(), true, Set.of(), Rebuild.Missing.NONE, true, "root", 5000),
+                new BlockSizes(Map.of()),
+                Optional.of(tables));
+
+        List<VolumeCompression> settings = new ArrayList<>();
+        TableText.read(
+                tables,
+                row -> {
+                    if (row instanceof TableRow.Volume(VolumeRow volume)) {
+                        settings.add(VolumeCompression.of(volume.labels()));
+                    }
+                });
+        assertEquals(List.of(VolumeCompression.ZSTD), settings);
     }
 }
