@@ -95,6 +95,18 @@ class HostsTest(unittest.TestCase):
         self.assertEqual(ports[2:], re.findall(r"--trsvcid=(\d+)", printed), printed)
         self.assertRegex(printed, f"lacks a path: .*{ports[0]}: no answer; .*{ports[1]}: .*refused")
 
+    def test_a_disk_is_flushed_before_it_is_detached(self) -> None:
+        printed = perl("Disk", """
+            package Ashlar::Proxmox::Nvme;
+            *host_nqn = *check_unused = sub { 'nqn.a' };
+            *flush = sub { print 'flush '; 0 };
+            *detach = sub { print 'detach ' };
+            package Ashlar::Proxmox::Disk;
+            *_request = sub { +{ nvme => {} } };
+            *_link = sub { '' };
+            eval { __PACKAGE__->new(prefix => '', name => 'vm')->deactivate }; print $@""")
+        self.assertRegex(printed, "^flush detach .*last writes may be lost")
+
     def test_a_clustered_cinder_accepts_the_packaged_driver(self) -> None:
         self.unpack("cinder/build-deb")
         code = """
