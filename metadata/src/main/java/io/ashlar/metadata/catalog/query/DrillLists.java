@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Answers queries about restore drills. Due drills follow from the tables
- * and the time alone. Runners claim them, so a runner of an earlier release never gets one.
+ * Answers queries about restore drills. Due drills follow from the tables and the time alone.
+ * Runners claim them, so a runner of an earlier release never gets one.
  */
 public final class DrillLists {
     private static final long FIRST_RETRY_MILLIS = Duration.ofMinutes(1).toMillis();
