@@ -15,14 +15,11 @@ import io.ashlar.ops.backup.Hold;
 import io.ashlar.ops.backup.StoreActivity;
 import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.tool.IfEnded;
+import io.ashlar.ops.work.Attempt;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -101,27 +98,25 @@ public final class RestoreHolds {
     /** Returns why the hold could not be released, if so. */
     private static Optional<String> tryRelease(UUID id, RewriteSource source, Duration timeout) {
         String volume = VolumeExports.parseSnapshotName(source.name()).volume();
-        FutureTask<List<Hold>> release =
-                new FutureTask<>(() ->
+        Attempt.Work<List<Hold>> work =
+                () ->
                         BackupStoreAccess.of(source)
-                                .use(_ -> {}, backups -> backups.release(volume, id)));
-        Thread.ofVirtual().name("release-hold").start(release);
-        try {
-            release.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-            return Optional.empty();
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof StorageException failure) {
-                return Optional.of(String.valueOf(failure.getMessage()));
-            }
-            throw new IllegalStateException(e.getCause());
-        } catch (TimeoutException _) {
+                                .use(_ -> {}, backups -> backups.release(volume, id));
+        Attempt<List<Hold>> release = Attempt.start("release-hold", work);
+        if (!release.awaitEnd(timeout)) {
+            release.cancel();
             return Optional.of(
-                    "the store has not answered within %d s".formatted(timeout.toSeconds()));
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return Optional.of("the command was interrupted");
-        } finally {
-            release.cancel(true);
+                    Thread.currentThread().isInterrupted()
+                            ? "the command was interrupted"
+                            : "the store has not answered within %d s"
+                                    .formatted(timeout.toSeconds()));
         }
+        return release.failure()
+                .map(cause -> {
+                    if (cause instanceof StorageException) {
+                        return String.valueOf(cause.getMessage());
+                    }
+                    throw new IllegalStateException(cause);
+                });
     }
 }
