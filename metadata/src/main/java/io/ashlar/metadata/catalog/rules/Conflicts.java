@@ -1,5 +1,9 @@
 package io.ashlar.metadata.catalog.rules;
 
+import static io.ashlar.metadata.catalog.rules.HoldRule.Deletion.REQUESTED;
+import static io.ashlar.metadata.catalog.rules.HoldRule.Deletion.RETENTION;
+import static io.ashlar.metadata.catalog.rules.HoldRule.Deletion.SPACE;
+
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
@@ -11,8 +15,10 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -27,12 +33,7 @@ public final class Conflicts {
     /** Returns the refusal of an event that is being planned, if it conflicts. */
     public static Optional<Answer.Rejected> whenPlanned(
             TablesView tables, Event event, long nowMillis) {
-        return withDeletion(tables, event)
-                .or(() -> inUse(tables, event))
-                .or(() ->
-                        holds(tables, event, HoldRule.at(tables, nowMillis))
-                                .findFirst()
-                                .map(HoldRule::refusal));
+        return check(tables, event, new Holds(HoldRule.at(tables, nowMillis), _ -> true));
     }
 
     /**
@@ -41,39 +42,148 @@ public final class Conflicts {
      * process's hold does not prevent a requested deletion here.
      */
     public static Optional<Answer.Rejected> whenApplied(TablesView tables, Event event) {
-        return withDeletion(tables, event)
-                .or(() -> inUse(tables, event))
-                .or(() ->
-                        holds(tables, event, HoldRule.withoutClock(tables))
-                                .filter(hold ->
-                                        hold.kind() == Hold.Kind.REWRITE
-                                                || hold.kind() == Hold.Kind.REPLICATION
-                                                || hold.kind() == Hold.Kind.PROCESS)
-                                .findFirst()
-                                .map(HoldRule::refusal));
+        Predicate<Hold.Kind> counts =
+                kind ->
+                        kind == Hold.Kind.REWRITE
+                                || kind == Hold.Kind.REPLICATION
+                                || kind == Hold.Kind.PROCESS;
+        return check(tables, event, new Holds(HoldRule.withoutClock(tables), counts));
     }
 
-    /**
-     * Refuses an event that deletes a protected volume, or uses a snapshot that was deleted with
-     * its volume.
-     */
-    private static Optional<Answer.Rejected> withDeletion(TablesView tables, Event event) {
+    /** Names every event, so that a new one does not compile until its conflicts are decided. */
+    private static Optional<Answer.Rejected> check(TablesView tables, Event event, Holds holds) {
         return switch (event) {
-            case Event.VolumeDeleted e -> DeletionRule.protection(tables, e.volume());
-            case Event.VolumeSoftDeleted e -> withDeletion(tables, e.deletion());
-            case Event.ReplicationDeleted e when e.volumes() ->
-                    tables.table(Schema.REPLICATIONS).get(e.name()).stream()
+            case Event.VolumeDeleted e ->
+                    DeletionRule.protection(tables, e.volume())
+                            .or(() -> inGroup(tables, e.volume()));
+            case Event.VolumeSoftDeleted e -> check(tables, e.deletion(), holds);
+            case Event.ReplicationDeleted e ->
+                    tables
+                            .table(Schema.REPLICATIONS)
+                            .get(e.name())
+                            .filter(_ -> e.volumes())
+                            .stream()
                             .flatMap(group -> group.volumes().stream())
                             .flatMap(id -> DeletionRule.protection(tables, id).stream())
                             .findFirst();
-            case Event.SnapshotDeleted e -> hiddenSnapshots(tables, e.volume());
-            case Event.SnapshotExpired e -> hiddenSnapshots(tables, e.volume());
+            case Event.SnapshotDeleted e ->
+                    deletion(tables, new SnapshotKey(e.volume(), e.snapshot()), REQUESTED, holds);
+            case Event.SnapshotExpired e -> {
+                HoldRule.Deletion cause = e.device().isEmpty() ? RETENTION : SPACE;
+                yield deletion(tables, new SnapshotKey(e.volume(), e.snapshot()), cause, holds);
+            }
+            case Event.ScheduleRemoved e when e.snapshots() ->
+                    holds.refusal(
+                            tables.snapshots().rows().stream()
+                                    .filter(row -> row.schedule() == e.schedule()),
+                            REQUESTED);
             case Event.SnapshotPublished e -> hiddenSnapshots(tables, e.volume());
             case Event.SnapshotHeld e -> hiddenSnapshots(tables, e.row().snapshot().volume());
-            default -> Optional.empty();
+            case Event.SnapshotsPlanned e ->
+                    snapshots(
+                            tables,
+                            e.snapshots().stream().filter(row -> !keepsPrevious(tables, row)));
+            case Event.ScheduleFired e -> snapshots(tables, e.snapshots().stream());
+            case Event.JobStarted e -> snapshots(tables, e.snapshots().stream());
+            case Event.VolumePublished e ->
+                    rewritten(tables, e.volume()).or(() -> fenced(tables, e.volume()));
+            case Event.VolumeGrown e
+                    when ReplicationRule.needsSize(tables, e.volume(), e.sizeBytes()) ->
+                    rewritten(tables, e.volume());
+            case Event.VolumeGrown e ->
+                    rewritten(tables, e.volume()).or(() -> fenced(tables, e.volume()));
+            case Event.VolumeRenamed e -> rewritten(tables, e.volume());
+            case Event.VolumeLabelled e -> labels(tables, e);
+            case Event.RewriteStarted e -> fenced(tables, e.row().volume());
+            // The change inside is checked when it is planned and applied itself.
+            case Event.Conditional _, Event.Delegated _ -> Optional.empty();
+            case Event.BackupRecorded _,
+                    Event.BalancerSwitched _,
+                    Event.CertificatesReported _,
+                    Event.ClusterFormed _,
+                    Event.DeletionConfigured _,
+                    Event.DeviceClassSet _,
+                    Event.DeviceDraining _,
+                    Event.DeviceRemoved _,
+                    Event.DeviceReported _,
+                    Event.DeviceSlowChanged _,
+                    Event.DrillEnded _,
+                    Event.DrillRequested _,
+                    Event.DrillStarted _,
+                    Event.DrillVolumeCreated _,
+                    Event.DrillVolumeDeleted _,
+                    Event.DrilledJobSet _,
+                    Event.FlattenRequested _,
+                    Event.FlushesRecorded _,
+                    Event.HoldReleased _,
+                    Event.IdentityAdopted _,
+                    Event.IdleExtentsRecorded _,
+                    Event.IdleRecorded _,
+                    Event.JobEnded _,
+                    Event.JobNotStarted _,
+                    Event.JobProtected _,
+                    Event.JobRemoved _,
+                    Event.JobRequested _,
+                    Event.JobSet _,
+                    Event.LeaseGranted _,
+                    Event.LeaseReleased _,
+                    Event.MaintenanceChanged _,
+                    Event.MembersChanged _,
+                    Event.MirrorsPlanned _,
+                    Event.MirrorsRolledBack _,
+                    Event.MovesStarted _,
+                    Event.NvmeAdvertised _,
+                    Event.OperationCancelled _,
+                    Event.OperationStarted _,
+                    Event.OperationUpdated _,
+                    Event.OriginLeft _,
+                    Event.Overridden _,
+                    Event.PeerSettingsRecorded _,
+                    Event.PointsDropped _,
+                    Event.RemoteChanged _,
+                    Event.ReplicaRenamed _,
+                    Event.ReplicationChanged _,
+                    Event.ReplicationRevised _,
+                    Event.RequestRecorded _,
+                    Event.RewriteEnded _,
+                    Event.RewriteUpdated _,
+                    Event.RunnerRegistered _,
+                    Event.RunnerRemoved _,
+                    Event.ScheduleFailed _,
+                    Event.ScheduleRemoved _,
+                    Event.ScheduleSet _,
+                    Event.SelectorRemoved _,
+                    Event.SelectorSet _,
+                    Event.SelectorsApplied _,
+                    Event.ServerDraining _,
+                    Event.ServerExpired _,
+                    Event.ServerRegistered _,
+                    Event.ServerRemoved _,
+                    Event.ServerReturned _,
+                    Event.SettingsChanged _,
+                    Event.SnapshotAdvanced _,
+                    Event.SnapshotGivenUp _,
+                    Event.SnapshotLabelled _,
+                    Event.SnapshotTaken _,
+                    Event.TokenCreated _,
+                    Event.TokenRevoked _,
+                    Event.VolumeConfigured _,
+                    Event.VolumeCreated _,
+                    Event.VolumeProtected _,
+                    Event.VolumePurged _,
+                    Event.VolumeTrimmed _,
+                    Event.VolumeUndeleted _ ->
+                    Optional.empty();
         };
     }
 
+    private static Optional<Answer.Rejected> deletion(
+            TablesView tables, SnapshotKey snapshot, HoldRule.Deletion cause, Holds holds) {
+        return hiddenSnapshots(tables, snapshot.volume())
+                .or(() -> holds.refusal(tables.snapshots().get(snapshot).stream(), cause));
+    }
+
+    /** Refuses the use of a snapshot that was deleted with its volume. */
     private static Optional<Answer.Rejected> hiddenSnapshots(TablesView tables, VolumeId volume) {
         return tables.volumes()
                 .get(volume)
@@ -83,63 +193,47 @@ public final class Conflicts {
                                 ErrorCode.NOT_FOUND, DeletionRule.wasDeleted(tables, row)));
     }
 
-    private static Optional<Answer.Rejected> inUse(TablesView tables, Event event) {
+    private static Optional<Answer.Rejected> snapshots(
+            TablesView tables, Stream<SnapshotRow> planned) {
+        List<VolumeId> volumes = planned.map(SnapshotRow::volume).toList();
         return Stream.concat(
-                        needsWholeVolume(tables, event)
-                                .flatMap(volume -> RewriteRule.busy(tables, volume).stream()),
-                        replicated(tables, event))
-                .findFirst()
-                .map(reason -> new Answer.Rejected(ErrorCode.IN_USE, reason));
+                        volumes.stream().flatMap(id -> rewritten(tables, id).stream()),
+                        volumes.stream().flatMap(id -> fenced(tables, id).stream()))
+                .findFirst();
     }
 
-    /** Returns the reasons why the event would expose or disturb a replication group. */
-    private static Stream<String> replicated(TablesView tables, Event event) {
-        return switch (event) {
-            case Event.VolumeDeleted e -> inGroup(tables, e.volume());
-            case Event.VolumeSoftDeleted e -> inGroup(tables, e.deletion().volume());
-            case Event.VolumeLabelled e
-                    when !Objects.equals(
-                            e.expected().get(ReplicationRow.LABEL),
-                            e.next().get(ReplicationRow.LABEL)) ->
-                    inGroup(tables, e.volume());
-            case Event.VolumeRenamed _ -> Stream.empty();
-            case Event.VolumeGrown e
-                    when ReplicationRule.needsSize(tables, e.volume(), e.sizeBytes()) ->
-                    Stream.empty();
-            case Event.RewriteStarted e ->
-                    ReplicationRule.fenced(tables, e.row().volume()).stream();
-            default ->
-                    needsWholeVolume(tables, event)
-                            .flatMap(volume -> ReplicationRule.fenced(tables, volume).stream());
-        };
+    private static Optional<Answer.Rejected> labels(TablesView tables, Event.VolumeLabelled e) {
+        Predicate<String> changes =
+                key -> !Objects.equals(e.expected().get(key), e.next().get(key));
+        boolean replication = changes.test(ReplicationRow.LABEL);
+        VolumeId volume = e.volume();
+        if (changes.test(RewriteRow.LABEL)) {
+            return rewritten(tables, volume)
+                    .or(() -> replication ? inGroup(tables, volume) : fenced(tables, volume));
+        }
+        return replication ? inGroup(tables, volume) : Optional.empty();
     }
 
-    private static Stream<String> inGroup(TablesView tables, VolumeId volume) {
+    /** Refuses what would expose or disturb the volume's rewrite. */
+    private static Optional<Answer.Rejected> rewritten(TablesView tables, VolumeId volume) {
+        return RewriteRule.busy(tables, volume).map(Conflicts::inUse);
+    }
+
+    /** Refuses what would expose or disturb the volume's replication. */
+    private static Optional<Answer.Rejected> fenced(TablesView tables, VolumeId volume) {
+        return ReplicationRule.fenced(tables, volume).map(Conflicts::inUse);
+    }
+
+    private static Answer.Rejected inUse(String reason) {
+        return new Answer.Rejected(ErrorCode.IN_USE, reason);
+    }
+
+    private static Optional<Answer.Rejected> inGroup(TablesView tables, VolumeId volume) {
         return ReplicationRule.groupOf(tables, volume)
                 .map(row ->
                         "volume '%s' is in replication group '%s': see 'ashlar replication delete'"
                                 .formatted(Views.name(tables, volume), row.name()))
-                .stream();
-    }
-
-    /** Returns the volumes whose rewrite the event would expose or disturb. */
-    private static Stream<VolumeId> needsWholeVolume(TablesView tables, Event event) {
-        return switch (event) {
-            case Event.SnapshotsPlanned e ->
-                    e.snapshots().stream()
-                            .filter(row -> !keepsPrevious(tables, row))
-                            .map(SnapshotRow::volume);
-            case Event.ScheduleFired e -> e.snapshots().stream().map(SnapshotRow::volume);
-            case Event.JobStarted e -> e.snapshots().stream().map(SnapshotRow::volume);
-            case Event.VolumePublished e -> Stream.of(e.volume());
-            case Event.VolumeGrown e -> Stream.of(e.volume());
-            case Event.VolumeRenamed e -> Stream.of(e.volume());
-            case Event.VolumeLabelled e
-                    when !Objects.equals(
-                            e.expected().get(RewriteRow.LABEL), e.next().get(RewriteRow.LABEL)) ->
-                    Stream.of(e.volume());
-            default -> Stream.empty();
-        };
+                .map(Conflicts::inUse);
     }
 
     private static boolean keepsPrevious(TablesView tables, SnapshotRow snapshot) {
@@ -149,28 +243,14 @@ public final class Conflicts {
                 .isPresent();
     }
 
-    /** Returns the holds that prevent the event's deletions of snapshots. */
-    private static Stream<Hold> holds(TablesView tables, Event event, HoldRule rule) {
-        HoldRule.Deletion deletion =
-                event instanceof Event.SnapshotExpired e
-                        ? e.device().isEmpty()
-                                ? HoldRule.Deletion.RETENTION
-                                : HoldRule.Deletion.SPACE
-                        : HoldRule.Deletion.REQUESTED;
-        return deleted(tables, event).flatMap(row -> rule.preventing(row, deletion).stream());
-    }
-
-    private static Stream<SnapshotRow> deleted(TablesView tables, Event event) {
-        return switch (event) {
-            case Event.SnapshotDeleted e ->
-                    tables.snapshots().get(new SnapshotKey(e.volume(), e.snapshot())).stream();
-            case Event.SnapshotExpired e ->
-                    tables.snapshots().get(new SnapshotKey(e.volume(), e.snapshot())).stream();
-            case Event.ScheduleRemoved e when e.snapshots() ->
-                    tables.snapshots().rows().stream()
-                            .filter(row -> row.schedule() == e.schedule());
-            default -> Stream.empty();
-        };
+    /** The holds that can prevent the deletion of snapshots. */
+    private record Holds(HoldRule rule, Predicate<Hold.Kind> counts) {
+        Optional<Answer.Rejected> refusal(Stream<SnapshotRow> deleted, HoldRule.Deletion cause) {
+            return deleted.flatMap(row -> rule.preventing(row, cause).stream())
+                    .filter(hold -> counts.test(hold.kind()))
+                    .findFirst()
+                    .map(HoldRule::refusal);
+        }
     }
 
     /**
@@ -179,9 +259,9 @@ public final class Conflicts {
      */
     public static Optional<Answer.Rejected> ofDeletion(
             TablesView tables, VolumeId volume, boolean keepSnapshots, long nowMillis) {
-        Optional<String> replicated = inGroup(tables, volume).findAny();
+        Optional<Answer.Rejected> replicated = inGroup(tables, volume);
         if (replicated.isPresent()) {
-            return replicated.map(reason -> new Answer.Rejected(ErrorCode.IN_USE, reason));
+            return replicated;
         }
         if (tables.rewrites().get(volume).filter(row -> row.running(nowMillis)).isPresent()) {
             return RewriteRule.busy(tables, volume)
