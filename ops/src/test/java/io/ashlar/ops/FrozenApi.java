@@ -1,6 +1,7 @@
 package io.ashlar.ops;
 
 import io.ashlar.common.api.Internal;
+import java.io.IOException;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
@@ -9,6 +10,8 @@ import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -26,7 +29,7 @@ import java.util.stream.Stream;
  * it are its members, except those that follow from a record's components or from a supertype.
  * Protobuf classes are listed without members, because a field cannot be marked {@link Internal}.
  */
-final class FrozenApi {
+public final class FrozenApi {
 
     private static final String INDENT = "  ";
 
@@ -45,6 +48,30 @@ final class FrozenApi {
             }
             current.add(line);
         }
+    }
+
+    public static FrozenApi read() throws IOException {
+        return new FrozenApi(Files.readAllLines(Path.of("src/test/resources/frozen-api.txt")));
+    }
+
+    /** Returns the listed types and members that are not public in a release's classes. */
+    public List<String> missingIn(ClassLoader release) {
+        List<String> missing = new ArrayList<>();
+        listed.forEach((name, lines) -> {
+            try {
+                Class<?> type = Class.forName(name, false, release);
+                if (!isApi(type) || !lines.getFirst().equals(name + components(type))) {
+                    missing.add(lines.getFirst());
+                }
+                lines.stream()
+                        .skip(1)
+                        .filter(line -> !offers(type, line))
+                        .forEach(line -> missing.add(name + line));
+            } catch (ClassNotFoundException e) {
+                missing.add(name);
+            }
+        });
+        return missing;
     }
 
     /** Returns one line for each difference between the list and these types. */

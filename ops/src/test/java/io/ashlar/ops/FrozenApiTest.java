@@ -51,10 +51,7 @@ public class FrozenApiTest {
 
     @Test
     void everythingPublicIsFrozenOrInternal() throws IOException, ClassNotFoundException {
-        FrozenApi frozen =
-                new FrozenApi(Files.readAllLines(Path.of("src/test/resources/frozen-api.txt")));
-
-        assertEquals("", String.join("\n", frozen.violations(mainTypes())));
+        assertEquals("", String.join("\n", FrozenApi.read().violations(mainTypes())));
     }
 
     @Test
@@ -88,6 +85,15 @@ public class FrozenApiTest {
                 "is @Internal:  second",
                 frozen(SAMPLE, "  first(): int", "  second(): int"),
                 Sample.class);
+    }
+
+    @Test
+    void findsListedTypesMembersAndComponentsThatAReleaseLacks() {
+        FrozenApi frozen =
+                frozen("a.Later", PAIR + "(int left)", SAMPLE, "  first(): int", "  third(): int");
+        assertEquals(
+                List.of("a.Later", PAIR + "(int left)", SAMPLE + "  third(): int"),
+                frozen.missingIn(getClass().getClassLoader()));
     }
 
     private static FrozenApi frozen(String... lines) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.ashlar.common.api.Internal;
+import io.ashlar.ops.FrozenApi;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
@@ -16,6 +17,8 @@ import japicmp.model.JApiHasAnnotations;
 import japicmp.model.JApiParameter;
 import java.io.File;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,6 +37,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("long")
 class JavaApiIT {
+
     private static final Path CURRENT = Path.of("").toAbsolutePath();
 
     /** Only generated classes implement the interfaces that protoc generates. */
@@ -63,6 +67,22 @@ class JavaApiIT {
     @Test
     void everyPublicTypeAndMemberOfTheLatestReleaseIsStillThere() throws IOException {
         assertEquals("", String.join("\n", breaks(ReleasedBuild.LATEST.ops(), CURRENT)));
+    }
+
+    @Test
+    void theFrozenListDoesNotExceedTheLatestRelease() throws IOException {
+        List<URL> jars = new ArrayList<>();
+        for (String jar : Build.of(ReleasedBuild.LATEST.ops()).classPath) {
+            jars.add(Path.of(jar).toUri().toURL());
+        }
+        try (URLClassLoader release =
+                new URLClassLoader(
+                        jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+            assertEquals(
+                    List.of(),
+                    FrozenApi.read().missingIn(release),
+                    "not released: remove these from frozen-api.txt, and mark them @Internal");
+        }
     }
 
     /** With the builds swapped, every type added since the release counts as removed. */
