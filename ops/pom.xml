@@ -180,6 +180,24 @@
             </configuration>
           </execution>
           <execution>
+            <!-- This module is built last, so the line covers all modules. -->
+            <id>skipped-tests</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <target xmlns:unless="ant:unless">
+                <java sourcefile="${project.build.testSourceDirectory}/io/ashlar/ops/testing/SkippedTests.java" fork="true" outputproperty="skipped.line" logError="true">
+                  <arg value="${maven.build.timestamp}"/>
+                  <arg file="${project.basedir}/.."/>
+                </java>
+                <echo unless:blank="${skipped.line}" level="warning" message="${skipped.line}"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
             <id>train</id>
             <phase>pre-integration-test</phase>
             <goals>

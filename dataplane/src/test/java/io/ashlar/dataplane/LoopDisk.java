@@ -8,9 +8,11 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 
 /** A real file system in a file. A test that makes one is skipped unless root runs it. */
 public final class LoopDisk implements AutoCloseable {
+
     private final Path image;
     private final Path at;
     private final int sectorBytes;
@@ -30,7 +32,9 @@ public final class LoopDisk implements AutoCloseable {
         try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
             file.setLength(bytes);
         }
-        assumeTrue(run("mkfs." + type, "-q", image.toString()), "needs mkfs." + type);
+        String tools =
+                Map.of("xfs", "xfsprogs", "btrfs", "btrfs-progs").getOrDefault(type, "e2fsprogs");
+        assumeTrue(run("mkfs." + type, "-q", image.toString()), "install the package " + tools);
         assumeTrue(mount(), "needs loop devices");
     }
 

@@ -60,7 +60,8 @@ record Tool(String program, String debianPackage) {
         if (!there && "true".equals(System.getenv("CI"))) {
             fail(program + " is required in CI: install " + debianPackage);
         }
-        Assumptions.assumeTrue(there, () -> program + " is missing: install " + debianPackage);
+        Assumptions.assumeTrue(
+                there, () -> program + " is missing: install the package " + debianPackage);
     }
 
     private boolean installed() {

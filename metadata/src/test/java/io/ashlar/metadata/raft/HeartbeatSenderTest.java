@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @Tag("long")
 final class HeartbeatSenderTest {
+
     private static final Query.Heartbeat BEAT = new Query.Heartbeat(server(1), 1);
     private static final Duration LONG = Duration.ofSeconds(30);
 
@@ -144,7 +145,7 @@ final class HeartbeatSenderTest {
                         .directory(directory.toFile())
                         .start()
                         .waitFor();
-        assumeTrue(exit == 0 || System.getenv("CI") != null, "needs openssl");
+        assumeTrue(exit == 0 || System.getenv("CI") != null, "install the package openssl");
         return TlsFiles.in(directory);
     }
 

@@ -28,6 +28,7 @@ class MirrorLossIT {
 
     @Test
     void aCopyOutlivesEveryServerInTurn(@TempDir Path scratch) {
+        Program.require("python3", "python3");
         Program.require("mkfs.ext4", "e2fsprogs");
         Program.require("qemu-img", "qemu-utils");
         Program.require("nbdcopy", "libnbd-bin");
