@@ -61,24 +61,8 @@ final class ClonesTest {
     }
 
     /** A clone and its parent belong to different shards. */
-    private static ServerConfig withShards(ServerConfig usual) {
-        return new ServerConfig(
-                usual.server(),
-                usual.zone(),
-                usual.directory(),
-                usual.devices(),
-                usual.metadata(),
-                usual.peer(),
-                usual.nbd(),
-                usual.nbdAlso(),
-                usual.nbdSocket(),
-                3,
-                usual.timing(),
-                usual.resyncBytesPerSecond(),
-                usual.scrub(),
-                usual.security(),
-                usual.mapBytes(),
-                usual.advertised());
+    private static void useShards(ServerSetup server) {
+        server.shards = 3;
     }
 
     private static void clone(TestCluster cluster, String volume, String snapshot, String name) {
@@ -90,7 +74,7 @@ final class ClonesTest {
 
     @Test
     void aCloneChangesAloneAndOutlivesItsParent() throws Exception {
-        try (TestCluster cluster = new TestCluster(directory, ClonesTest::withShards)) {
+        try (TestCluster cluster = new TestCluster(directory, ClonesTest::useShards)) {
             cluster.createVolume("db", SIZE);
             byte[] expected = new byte[SIZE];
             new Random(5).nextBytes(expected);

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks through the metrics of a mirror's server that the direct write switch takes effect. */
 @Tag("long")
 final class DirectWritesTest {
+
     private static final int MIB = 1 << 20;
     private static final int SIZE = 8 * MIB;
 
@@ -41,11 +42,7 @@ final class DirectWritesTest {
 
     private long directBytesOfLargeWrites(boolean enabled) throws Exception {
         try (TestCluster cluster =
-                        new TestCluster(
-                                directory,
-                                usual ->
-                                        TestCluster.withSwitches(
-                                                usual, enabled, usual.inlineIo()));
+                        new TestCluster(directory, server -> server.directWrites = enabled);
                 Metrics metrics = cluster.metrics("server-3")) {
             metrics.export();
             cluster.createVolume("db", SIZE);

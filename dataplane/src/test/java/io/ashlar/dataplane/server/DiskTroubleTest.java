@@ -35,7 +35,7 @@ class DiskTroubleTest {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = new TestCluster(directory, TestCluster::withScrub);
+        cluster = new TestCluster(directory, ServerSetup::scrubContinuously);
     }
 
     @AfterAll

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.crypt.VolumeKey;
 import io.ashlar.common.crypt.WrappedKey;
@@ -56,32 +55,9 @@ class EncryptedVolumeTest {
         return MasterKeys.open(file);
     }
 
-    private ServerConfig withKeys(ServerConfig usual) {
-        Security security = usual.security();
-        boolean has = !usual.server().name().equals("server-1");
-        return new ServerConfig(
-                usual.server(),
-                usual.zone(),
-                usual.directory(),
-                List.of(
-                        new ServerConfig.OneDevice(
-                                usual.devices().getFirst().path(), new ByteSize(128 << 20))),
-                usual.metadata(),
-                usual.peer(),
-                usual.nbd(),
-                usual.nbdAlso(),
-                usual.nbdSocket(),
-                usual.shards(),
-                usual.timing(),
-                usual.resyncBytesPerSecond(),
-                usual.scrub(),
-                new Security(
-                        security.tls(),
-                        security.nbd(),
-                        security.access(),
-                        has ? keys : MasterKeys.NONE),
-                usual.mapBytes(),
-                usual.advertised());
+    private void useKeys(ServerSetup server) {
+        server.useOneDevice(128 << 20);
+        server.masterKeys = server.name.equals("server-1") ? MasterKeys.NONE : keys;
     }
 
     private static Command creation(String name, MasterKeys master) {
@@ -112,7 +88,7 @@ class EncryptedVolumeTest {
 
     @Test
     void serversWithTheKeyServeClientsAndDevicesHoldNoPlaintext() throws Exception {
-        try (TestCluster cluster = new TestCluster(directory, this::withKeys)) {
+        try (TestCluster cluster = new TestCluster(directory, this::useKeys)) {
             create(cluster, "secret", keys);
             cluster.createVolume("plain", 8 << 20);
             try (NbdClient client = cluster.connect("server-1", "secret");
@@ -136,7 +112,7 @@ class EncryptedVolumeTest {
 
     @Test
     void withoutItsKeyAVolumeIsRefusedAndStaysWhole() throws Exception {
-        try (TestCluster cluster = new TestCluster(directory, this::withKeys)) {
+        try (TestCluster cluster = new TestCluster(directory, this::useKeys)) {
             create(cluster, "secret", keys);
             try (NbdClient client = cluster.connect("server-2", "secret")) {
                 client.write(0, SECRET);

@@ -18,14 +18,14 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(120)
 final class FollowingLeasesTest {
+
     @TempDir private Path directory;
 
     @Test
     void aLeaseFollowsItsOnlyClientUnlessAnOperatorMovedIt() throws Exception {
         try (TestCluster cluster =
                 new TestCluster(
-                        directory,
-                        usual -> TestCluster.withLeaseFollowDelay(usual, Duration.ofMillis(1)))) {
+                        directory, server -> server.leaseFollowDelay = Duration.ofMillis(1))) {
             cluster.createVolume("moved", 1 << 20);
             cluster.createVolume("migrated", 1 << 20);
             try (NbdClient stays = cluster.connect("server-3", "moved")) {

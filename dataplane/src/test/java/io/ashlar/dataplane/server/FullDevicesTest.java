@@ -4,12 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.config.ByteSize;
 import io.ashlar.dataplane.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,13 +33,7 @@ class FullDevicesTest {
 
     @BeforeAll
     static void start() throws IOException {
-        // A lease that followed its client would change the epochs that the test compares.
-        cluster =
-                new TestCluster(
-                        directory,
-                        usual ->
-                                TestCluster.withLeaseFollowDelay(
-                                        withSmallDevices(usual), Duration.ZERO));
+        cluster = new TestCluster(directory, FullDevicesTest::setUp);
         cluster.createVolume("small", SMALL);
         cluster.createVolume("ballast", BALLAST);
     }
@@ -51,24 +43,10 @@ class FullDevicesTest {
         cluster.close();
     }
 
-    private static ServerConfig withSmallDevices(ServerConfig usual) {
-        Path path = usual.directory().resolve("small");
-        return new ServerConfig(
-                usual.server(),
-                usual.zone(),
-                usual.directory(),
-                List.of(new ServerConfig.OneDevice(path, new ByteSize(BALLAST))),
-                usual.metadata(),
-                usual.peer(),
-                usual.nbd(),
-                usual.nbdAlso(),
-                usual.nbdSocket(),
-                usual.shards(),
-                usual.timing(),
-                usual.resyncBytesPerSecond(),
-                usual.scrub(),
-                usual.security(),
-                usual.mapBytes());
+    private static void setUp(ServerSetup server) {
+        server.useOneDevice(BALLAST);
+        // A lease that followed its client would change the epochs that the test compares.
+        server.leaseFollowDelay = Duration.ZERO;
     }
 
     private static byte[] random(int seed, int length) {

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(120)
 @Tag("long")
 final class InlineIoTest {
+
     @TempDir private Path directory;
 
     @ParameterizedTest
@@ -24,9 +25,7 @@ final class InlineIoTest {
     void serversHaveGuardedLoopsOnlyWhenEnabled(boolean enabled, int expected) throws Exception {
         Set<Thread> before = guards();
         try (TestCluster cluster =
-                new TestCluster(
-                        directory,
-                        usual -> TestCluster.withSwitches(usual, usual.directWrites(), enabled))) {
+                new TestCluster(directory, server -> server.inlineIo = enabled)) {
             cluster.createVolume("db", 1 << 20);
             byte[] data = new byte[4096];
             new Random(1).nextBytes(data);

@@ -2,10 +2,7 @@ package io.ashlar.dataplane.server;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 
 /**
  * Partitions clients from the metadata group. Calls block during the outage, and fail when it ends.
@@ -35,23 +32,6 @@ final class MetadataSilence {
     }
 
     MetadataClient around(MetadataClient client) {
-        return new MetadataClient() {
-            @Override
-            public Answer submit(Command command) {
-                await();
-                return client.submit(command);
-            }
-
-            @Override
-            public Answer ask(Query query) {
-                await();
-                return client.ask(query);
-            }
-
-            @Override
-            public void close() {
-                client.close();
-            }
-        };
+        return ScriptedClient.around(client).before(Object.class, _ -> await());
     }
 }

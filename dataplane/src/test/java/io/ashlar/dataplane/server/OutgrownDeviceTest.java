@@ -38,7 +38,7 @@ class OutgrownDeviceTest {
     @Test
     void theBalancerSpreadsAThinVolumeBeforeItsDeviceIsFull() throws Exception {
         try (TestCluster cluster =
-                new TestCluster(directory, usual -> TestCluster.withDevice(usual, 128L * MIB))) {
+                new TestCluster(directory, server -> server.useOneDevice(128L * MIB))) {
             cluster.balance(true);
             drainOthers(cluster, true);
             assertInstanceOf(

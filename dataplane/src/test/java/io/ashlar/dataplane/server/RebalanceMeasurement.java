@@ -66,7 +66,7 @@ final class RebalanceMeasurement {
 
     private void addAFourthServer(Path directory) throws Exception {
         try (TestCluster cluster =
-                new TestCluster(directory, usual -> TestCluster.withDevice(usual, DEVICE))) {
+                new TestCluster(directory, server -> server.useOneDevice(DEVICE))) {
             cluster.balance(true);
             cluster.client()
                     .submit(

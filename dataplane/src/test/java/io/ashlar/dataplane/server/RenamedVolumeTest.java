@@ -69,32 +69,21 @@ class RenamedVolumeTest {
             assertReads(new byte[4096], cluster, "server-1", "a");
 
             cluster.stop("server-3");
-            cluster.start("server-3", group -> new RenamedAfterLookup(group, cluster));
+            cluster.start("server-3", group -> renamingAfterLookup(group, cluster));
             cluster.createVolume("raced", 8 << 20);
             assertThrows(IOException.class, () -> cluster.connect("server-3", "raced"));
         }
     }
 
     /** Renames the volume "raced" after a server has looked it up, but before it has the lease. */
-    private record RenamedAfterLookup(MetadataClient group, TestCluster cluster)
-            implements MetadataClient {
-        @Override
-        public Answer submit(Command command) {
-            if (command instanceof Command.AcquireLease
-                    && group.ask(new Query.ShowVolume("raced")) instanceof Answer.Volume) {
-                rename(cluster, "raced", "gone", false);
-            }
-            return group.submit(command);
-        }
-
-        @Override
-        public Answer ask(Query query) {
-            return group.ask(query);
-        }
-
-        @Override
-        public void close() {
-            group.close();
-        }
+    private static MetadataClient renamingAfterLookup(MetadataClient group, TestCluster cluster) {
+        return ScriptedClient.around(group)
+                .before(
+                        Command.AcquireLease.class,
+                        _ -> {
+                            if (group.ask(new Query.ShowVolume("raced")) instanceof Answer.Volume) {
+                                rename(cluster, "raced", "gone", false);
+                            }
+                        });
     }
 }

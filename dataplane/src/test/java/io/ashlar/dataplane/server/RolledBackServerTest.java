@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.FileTree;
@@ -38,7 +37,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -54,6 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @Tag("long")
 final class RolledBackServerTest {
+
     private static final String VOLUME = "v";
     private static final String REGISTRATION_TIMEOUT = "ashlar.timeout.registration";
 
@@ -279,7 +278,7 @@ final class RolledBackServerTest {
         restore(image, "server-1");
         AtomicInteger reports = new AtomicInteger();
 
-        cluster.start("server-1", client -> new RefusingFirstReports(client, reports));
+        cluster.start("server-1", client -> refusingFirstReports(client, reports));
 
         await(() ->
                 events().contains(NewsKind.DEVICE_ROLLED_BACK) && extent().current().size() == 3);
@@ -290,7 +289,9 @@ final class RolledBackServerTest {
     @Test
     void twoRolledBackDevicesOfOneServerBothStayOnline() throws IOException {
         cluster.close();
-        cluster = new TestCluster(directory.resolve("two"), RolledBackServerTest::withSecondDevice);
+        cluster =
+                new TestCluster(
+                        directory.resolve("two"), server -> server.addDevice("second", 64 << 20));
         cluster.createVolume(VOLUME, 8 << 20);
         write("server-2", 1);
         Path home = cluster.home("server-1");
@@ -309,13 +310,10 @@ final class RolledBackServerTest {
         cluster.start(
                 "server-1",
                 client ->
-                        new Observed(
-                                client,
-                                request -> {
-                                    if (request instanceof Command.RegisterServer register) {
-                                        registered.add(register.devices().size());
-                                    }
-                                }));
+                        ScriptedClient.around(client)
+                                .before(
+                                        Command.RegisterServer.class,
+                                        request -> registered.add(request.devices().size())));
 
         await(() ->
                 events().contains(NewsKind.DEVICE_ROLLED_BACK) && extent().current().size() == 3);
@@ -328,27 +326,6 @@ final class RolledBackServerTest {
         cluster.stop("server-2");
         cluster.stop("server-3");
         assertArrayEquals(block(2), read("server-1"));
-    }
-
-    private static ServerConfig withSecondDevice(ServerConfig c) {
-        ServerConfig.OneDevice second =
-                new ServerConfig.OneDevice(c.directory().resolve("second"), new ByteSize(64 << 20));
-        return new ServerConfig(
-                c.server(),
-                c.zone(),
-                c.directory(),
-                List.of(c.devices().getFirst(), second),
-                c.metadata(),
-                c.peer(),
-                c.nbd(),
-                c.nbdAlso(),
-                c.nbdSocket(),
-                c.shards(),
-                c.timing(),
-                c.resyncBytesPerSecond(),
-                c.scrub(),
-                c.security(),
-                c.mapBytes());
     }
 
     @Test
@@ -369,42 +346,12 @@ final class RolledBackServerTest {
         assertEquals(DeviceState.ONLINE, cluster.deviceRow("server-1").state());
     }
 
-    private record Observed(MetadataClient client, Consumer<Command> commands)
-            implements MetadataClient {
-        @Override
-        public Answer submit(Command command) {
-            commands.accept(command);
-            return client.submit(command);
-        }
-
-        @Override
-        public Answer ask(Query query) {
-            return client.ask(query);
-        }
-
-        @Override
-        public void close() {
-            client.close();
-        }
-    }
-
-    private record RefusingFirstReports(MetadataClient client, AtomicInteger reports)
-            implements MetadataClient {
-        @Override
-        public Answer submit(Command command) {
-            return command instanceof Command.ReportRollback && reports.incrementAndGet() <= 2
-                    ? new Answer.Rejected(ErrorCode.WRONG_VERSION, "a peer has not answered")
-                    : client.submit(command);
-        }
-
-        @Override
-        public Answer ask(Query query) {
-            return client.ask(query);
-        }
-
-        @Override
-        public void close() {
-            client.close();
-        }
+    private static MetadataClient refusingFirstReports(
+            MetadataClient client, AtomicInteger reports) {
+        Answer refusal = new Answer.Rejected(ErrorCode.WRONG_VERSION, "a peer has not answered");
+        return ScriptedClient.around(client)
+                .answer(
+                        Command.ReportRollback.class,
+                        report -> reports.incrementAndGet() <= 2 ? refusal : client.submit(report));
     }
 }

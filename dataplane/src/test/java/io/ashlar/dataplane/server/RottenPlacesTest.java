@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.ashlar.common.block.Blocks;
-import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
@@ -125,30 +124,14 @@ class RottenPlacesTest {
     }
 
     /** The victim has a device for each volume, with few pages of maps in memory. */
-    private static ServerConfig setUp(ServerConfig usual) {
-        Stream<ServerConfig.OneDevice> devices =
-                usual.server().equals(VICTIM_ID)
-                        ? Stream.of(Damage.values())
-                                .map(damage -> usual.directory().resolve(volume(damage)))
-                                .map(path ->
-                                        new ServerConfig.OneDevice(path, new ByteSize(64 << 20)))
-                        : usual.devices().stream();
-        return new ServerConfig(
-                usual.server(),
-                usual.zone(),
-                usual.directory(),
-                devices.toList(),
-                usual.metadata(),
-                usual.peer(),
-                usual.nbd(),
-                usual.nbdAlso(),
-                usual.nbdSocket(),
-                usual.shards(),
-                usual.timing(),
-                usual.resyncBytesPerSecond(),
-                new ServerConfig.Scrub(0, Duration.ZERO),
-                usual.security(),
-                1 << 20);
+    private static void setUp(ServerSetup server) {
+        if (server.name.equals(VICTIM)) {
+            server.devices.clear();
+            Stream.of(Damage.values())
+                    .forEach(damage -> server.addDevice(volume(damage), 64 << 20));
+        }
+        server.scrub = new ServerConfig.Scrub(0, Duration.ZERO);
+        server.mapBytes = 1 << 20;
     }
 
     private static String volume(Damage damage) {

@@ -6,7 +6,6 @@ import com.codahale.metrics.Counter;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.dataplane.Await;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Problem;
@@ -18,7 +17,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -46,36 +45,24 @@ final class SlowDeviceTest {
      * really made.
      */
     private MetadataClient reporting(MetadataClient client, DeviceId device, boolean first) {
-        return new MetadataClient() {
-            @Override
-            public Answer submit(Command command) {
-                return client.submit(command);
-            }
-
-            @Override
-            public Answer ask(Query query) {
-                if (!(query instanceof Query.Heartbeat heartbeat)) {
-                    return client.ask(query);
-                }
-                ServerLoad load = heartbeat.report().load();
-                if (first) {
-                    load.devices().forEach(measured -> diskReads.addAndGet(measured.reads()));
-                }
-                var latency =
-                        new ServerLoad.DeviceLatency(
-                                device, 0, 0, 5, first ? firstMicros : FAST_MICROS);
-                return client.ask(
-                        new Query.Heartbeat(
-                                heartbeat.server(),
-                                heartbeat.nonce(),
-                                heartbeat.report().withLoad(load.withDevices(List.of(latency)))));
-            }
-
-            @Override
-            public void close() {
-                client.close();
-            }
-        };
+        Function<Query.Heartbeat, Answer> replace =
+                heartbeat -> {
+                    ServerLoad load = heartbeat.report().load();
+                    if (first) {
+                        load.devices().forEach(measured -> diskReads.addAndGet(measured.reads()));
+                    }
+                    var latency =
+                            new ServerLoad.DeviceLatency(
+                                    device, 0, 0, 5, first ? firstMicros : FAST_MICROS);
+                    return client.ask(
+                            new Query.Heartbeat(
+                                    heartbeat.server(),
+                                    heartbeat.nonce(),
+                                    heartbeat
+                                            .report()
+                                            .withLoad(load.withDevices(List.of(latency)))));
+                };
+        return ScriptedClient.around(client).answer(Query.Heartbeat.class, replace);
     }
 
     private static boolean reportsSlow(TestCluster cluster, List<String> servers) {
@@ -104,7 +91,7 @@ final class SlowDeviceTest {
         try (TestCluster cluster =
                 new TestCluster(
                         directory,
-                        UnaryOperator.identity(),
+                        _ -> {},
                         peer -> peer.withLatencyWindow(Duration.ofMillis(250)))) {
             for (String server : cluster.names()) {
                 DeviceId device = cluster.deviceRow(server).id();

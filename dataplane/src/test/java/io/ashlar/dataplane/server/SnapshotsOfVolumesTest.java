@@ -94,35 +94,22 @@ final class SnapshotsOfVolumesTest {
     }
 
     /** Its full lists say nothing of snapshots, so only incremental answers end one. */
-    private record WithoutSnapshotLists(MetadataClient group, CountDownLatch listed)
-            implements MetadataClient {
-        @Override
-        public Answer submit(Command command) {
-            return group.submit(command);
+    private static Answer withoutSnapshotLists(
+            MetadataClient group, Query query, CountDownLatch listed) {
+        Answer answer = group.ask(query);
+        if (answer instanceof Answer.MirrorsOn) {
+            listed.countDown();
         }
-
-        @Override
-        public Answer ask(Query query) {
-            Answer answer = group.ask(query);
-            if (answer instanceof Answer.MirrorsOn) {
-                listed.countDown();
-            }
-            return answer instanceof Answer.MirrorsOn on
-                    ? new Answer.MirrorsOn(
-                            on.mirrors(),
-                            on.knownMirrors(),
-                            Map.of(),
-                            KnownIds.NONE,
-                            on.snapshotsEnded(),
-                            on.mirrorsGone(),
-                            on.ended())
-                    : answer;
-        }
-
-        @Override
-        public void close() {
-            group.close();
-        }
+        return answer instanceof Answer.MirrorsOn on
+                ? new Answer.MirrorsOn(
+                        on.mirrors(),
+                        on.knownMirrors(),
+                        Map.of(),
+                        KnownIds.NONE,
+                        on.snapshotsEnded(),
+                        on.mirrorsGone(),
+                        on.ended())
+                : answer;
     }
 
     private static long liveBytes() {
@@ -144,7 +131,13 @@ final class SnapshotsOfVolumesTest {
                 Metrics metrics = cluster.metrics("server-3")) {
             cluster.stop("server-3");
             CountDownLatch listed = new CountDownLatch(1);
-            cluster.start("server-3", group -> new WithoutSnapshotLists(group, listed));
+            cluster.start(
+                    "server-3",
+                    group ->
+                            ScriptedClient.around(group)
+                                    .answer(
+                                            Query.class,
+                                            query -> withoutSnapshotLists(group, query, listed)));
             metrics.export();
             cluster.createVolume("db", SIZE);
             try (NbdClient client = cluster.connect("server-1", "db")) {

@@ -62,7 +62,7 @@ class SubsystemCatalogTest {
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
         NvmeConfig anyPort = new NvmeConfig(new HostPort("127.0.0.1", 0));
-        cluster = new TestCluster(directory, usual -> usual.withNvme(Optional.of(anyPort)));
+        cluster = new TestCluster(directory, server -> server.nvme = Optional.of(anyPort));
         Await.until(
                 "all servers have slots",
                 60,

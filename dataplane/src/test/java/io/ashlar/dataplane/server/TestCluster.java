@@ -1,13 +1,11 @@
 package io.ashlar.dataplane.server;
 
-import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.metrics.Metrics;
 import io.ashlar.dataplane.Await;
-import io.ashlar.dataplane.message.Timing;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
@@ -33,6 +31,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,30 +45,26 @@ final class TestCluster implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(TestCluster.class);
 
-    private static final ServerConfig.Scrub NO_SCRUB =
-            new ServerConfig.Scrub(0, Duration.ofHours(1));
-
     private final Path directory;
     private final String metadata;
     private final MetadataClient client;
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
     private final Map<String, StorageServer> servers = new TreeMap<>();
     private final Map<String, Metrics> metrics = new TreeMap<>();
-    private final UnaryOperator<ServerConfig> setUp;
+    private final Consumer<ServerSetup> setUp;
     private final MetadataSilence silence = new MetadataSilence();
 
     TestCluster(Path directory) throws IOException {
-        this(directory, UnaryOperator.identity());
+        this(directory, _ -> {});
     }
 
     /** Every server is set up as {@code setUp} changes it. */
-    TestCluster(Path directory, UnaryOperator<ServerConfig> setUp) throws IOException {
+    TestCluster(Path directory, Consumer<ServerSetup> setUp) throws IOException {
         this(directory, setUp, UnaryOperator.identity());
     }
 
     /** Also changes the configuration of the metadata peer. */
-    TestCluster(
-            Path directory, UnaryOperator<ServerConfig> setUp, UnaryOperator<PeerConfig> setUpPeer)
+    TestCluster(Path directory, Consumer<ServerSetup> setUp, UnaryOperator<PeerConfig> setUpPeer)
             throws IOException {
         this.directory = directory;
         this.setUp = setUp;
@@ -78,7 +73,10 @@ final class TestCluster implements AutoCloseable {
                 MetadataPeer.start(
                         setUpPeer.apply(
                                 PeerConfig.of("m", "m@" + metadata, directory.resolve("m")))));
-        client = new Patient(RaftMetadataClient.connect(metadata));
+        MetadataClient group = RaftMetadataClient.connect(metadata);
+        client =
+                ScriptedClient.around(group)
+                        .answer(Command.class, command -> submitWhenReady(group, command));
         parts.push(client);
         awaitGroup();
         balance(false);
@@ -95,31 +93,17 @@ final class TestCluster implements AutoCloseable {
                 () -> client.submit(new Command.SwitchBalancer(on)) instanceof Answer.Done);
     }
 
-    /** A client that retries commands refused as {@code UNAVAILABLE}, as real callers must. */
-    private record Patient(MetadataClient group) implements MetadataClient {
-
-        @Override
-        public Answer submit(Command command) {
-            long deadline = System.nanoTime() + Duration.ofSeconds(10).toNanos();
-            Answer answer = group.submit(command);
-            while (answer instanceof Answer.Rejected(ErrorCode code, _)
-                    && code == ErrorCode.UNAVAILABLE
-                    && System.nanoTime() - deadline < 0) {
-                LockSupport.parkNanos(50_000_000);
-                answer = group.submit(command);
-            }
-            return answer;
+    /** Retries commands refused as {@code UNAVAILABLE}, as real callers must. */
+    private static Answer submitWhenReady(MetadataClient group, Command command) {
+        long deadline = System.nanoTime() + Duration.ofSeconds(10).toNanos();
+        Answer answer = group.submit(command);
+        while (answer instanceof Answer.Rejected(ErrorCode code, _)
+                && code == ErrorCode.UNAVAILABLE
+                && System.nanoTime() - deadline < 0) {
+            LockSupport.parkNanos(50_000_000);
+            answer = group.submit(command);
         }
-
-        @Override
-        public Answer ask(Query query) {
-            return group.ask(query);
-        }
-
-        @Override
-        public void close() {
-            group.close();
-        }
+        return answer;
     }
 
     /** On a busy machine the first election takes longer than a client waits for an answer. */
@@ -154,22 +138,9 @@ final class TestCluster implements AutoCloseable {
     }
 
     private ServerConfig config(String name, Path home) {
-        return new ServerConfig(
-                new ServerId(name),
-                "zone-" + name,
-                home,
-                List.of(new ServerConfig.OneDevice(home.resolve("d"), new ByteSize(1L << 30))),
-                metadata,
-                new HostPort("127.0.0.1", 0),
-                new HostPort("127.0.0.1", 0),
-                List.of(),
-                Optional.empty(),
-                1,
-                Timing.DEFAULT,
-                ServerConfig.DEFAULT_RESYNC,
-                NO_SCRUB,
-                Security.NONE,
-                ServerConfig.DEFAULT_MAP);
+        ServerSetup server = new ServerSetup(name, home);
+        setUp.accept(server);
+        return server.config(metadata);
     }
 
     void start(String name) {
@@ -181,7 +152,7 @@ final class TestCluster implements AutoCloseable {
         MetadataClient own = around.apply(RaftMetadataClient.connect(metadata));
         StorageServer server =
                 StorageServer.start(
-                        setUp.apply(config(name, home(name))),
+                        config(name, home(name)),
                         own,
                         metrics.computeIfAbsent(name, n -> new Metrics()));
         servers.put(name, server);
@@ -193,8 +164,7 @@ final class TestCluster implements AutoCloseable {
     StorageServer startCopy(String name, Path home) {
         MetadataClient own = RaftMetadataClient.connect(metadata);
         parts.push(own);
-        StorageServer copy =
-                StorageServer.start(setUp.apply(config(name, home)), own, new Metrics());
+        StorageServer copy = StorageServer.start(config(name, home), own, new Metrics());
         parts.push(copy);
         return copy;
     }
@@ -306,70 +276,5 @@ final class TestCluster implements AutoCloseable {
     @Override
     public void close() {
         Closing.all(parts);
-    }
-
-    /** Returns the same configuration with direct writes and inline I/O switched as given. */
-    static ServerConfig withSwitches(ServerConfig usual, boolean directWrites, boolean inlineIo) {
-        return with(usual, directWrites, inlineIo, usual.leaseFollowDelay(), usual.scrub());
-    }
-
-    static ServerConfig withLeaseFollowDelay(ServerConfig usual, Duration delay) {
-        return with(usual, usual.directWrites(), usual.inlineIo(), delay, usual.scrub());
-    }
-
-    /** Returns the same configuration with a scrub that runs continuously. */
-    static ServerConfig withScrub(ServerConfig usual) {
-        ServerConfig.Scrub scrub = new ServerConfig.Scrub(64L << 20, Duration.ofMillis(100));
-        return with(usual, usual.directWrites(), usual.inlineIo(), usual.leaseFollowDelay(), scrub);
-    }
-
-    private static ServerConfig with(
-            ServerConfig usual,
-            boolean directWrites,
-            boolean inlineIo,
-            Duration leaseFollowDelay,
-            ServerConfig.Scrub scrub) {
-        return new ServerConfig(
-                usual.server(),
-                usual.zone(),
-                usual.directory(),
-                usual.devices(),
-                usual.metadata(),
-                usual.peer(),
-                usual.nbd(),
-                usual.nbdAlso(),
-                usual.nbdSocket(),
-                usual.shards(),
-                usual.timing(),
-                usual.resyncBytesPerSecond(),
-                scrub,
-                usual.security(),
-                usual.mapBytes(),
-                usual.advertised(),
-                directWrites,
-                inlineIo,
-                leaseFollowDelay);
-    }
-
-    /** Returns the same configuration with a device of this size. */
-    static ServerConfig withDevice(ServerConfig usual, long bytes) {
-        return new ServerConfig(
-                usual.server(),
-                usual.zone(),
-                usual.directory(),
-                List.of(
-                        new ServerConfig.OneDevice(
-                                usual.directory().resolve("d"), new ByteSize(bytes))),
-                usual.metadata(),
-                usual.peer(),
-                usual.nbd(),
-                usual.nbdAlso(),
-                usual.nbdSocket(),
-                usual.shards(),
-                usual.timing(),
-                usual.resyncBytesPerSecond(),
-                usual.scrub(),
-                usual.security(),
-                usual.mapBytes());
     }
 }

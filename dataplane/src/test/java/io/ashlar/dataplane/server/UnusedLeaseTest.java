@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks that a real server finds a lease that a delayed request has given it. */
 @Timeout(120)
 final class UnusedLeaseTest {
+
     @TempDir private Path directory;
 
     @Test
@@ -24,7 +25,7 @@ final class UnusedLeaseTest {
         CompletableFuture<Answer> grant = new CompletableFuture<>();
         try (TestCluster cluster = new TestCluster(directory)) {
             cluster.createVolume("idle", 1 << 20);
-            cluster.start("server-4", group -> new PollAfterGrant(group, process, grant));
+            cluster.start("server-4", group -> pollingAfterGrant(group, process, grant));
 
             Command delayed = new Command.AcquireLease(new VolumeId(1), process.get(), false);
             grant.complete(cluster.client().submit(delayed));
@@ -34,28 +35,12 @@ final class UnusedLeaseTest {
     }
 
     /** Delays the server's first poll, so that the test need not wait for the second one. */
-    private record PollAfterGrant(
-            MetadataClient group, CompletableFuture<Holder> process, CompletableFuture<?> grant)
-            implements MetadataClient {
-
-        @Override
-        public Answer submit(Command command) {
-            return group.submit(command);
-        }
-
-        @Override
-        public Answer ask(Query query) {
-            if (query instanceof Query.Heartbeat heartbeat) {
-                process.complete(new Holder(heartbeat.server(), heartbeat.nonce()));
-            } else if (query instanceof Query.ListUnusedLeases) {
-                grant.join();
-            }
-            return group.ask(query);
-        }
-
-        @Override
-        public void close() {
-            group.close();
-        }
+    private static MetadataClient pollingAfterGrant(
+            MetadataClient group, CompletableFuture<Holder> process, CompletableFuture<?> grant) {
+        return ScriptedClient.around(group)
+                .before(
+                        Query.Heartbeat.class,
+                        beat -> process.complete(new Holder(beat.server(), beat.nonce())))
+                .before(Query.ListUnusedLeases.class, _ -> grant.join());
     }
 }

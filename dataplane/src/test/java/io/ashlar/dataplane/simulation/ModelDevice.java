@@ -221,12 +221,6 @@ final class ModelDevice implements DeviceStore {
         }
     }
 
-    /** Erases the device, as if it had been replaced. */
-    void wipe() {
-        mirrors.clear();
-        unsynced.clear();
-    }
-
     // ---- requests ----
 
     @Override

@@ -8,10 +8,10 @@ import io.ashlar.common.id.PublicationNqn;
 import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.nvme.SubsystemDirectory.Port;
+import io.ashlar.dataplane.server.ScriptedClient;
 import io.ashlar.dataplane.shard.Placements;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.NvmePort;
@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Checks what discovery lists while the names of servers cannot be resolved. */
-final class UnresolvedServersTest implements MetadataClient {
+final class UnresolvedServersTest {
 
     private static final ClusterId CLUSTER = new ClusterId(new UUID(1, 2));
 
@@ -36,6 +36,8 @@ final class UnresolvedServersTest implements MetadataClient {
 
     private static final NvmePort NAMED = new NvmePort(new HostPort(UNRESOLVED, 4420), 1);
     private static final NvmePort LITERAL = new NvmePort(new HostPort("10.0.0.2", 4420), 2);
+
+    private final MetadataClient client = ScriptedClient.NONE.answer(Query.class, _ -> published());
 
     @Test
     void aSubsystemWithoutAResolvedServerIsListedOnThisOne() throws Exception {
@@ -60,7 +62,7 @@ final class UnresolvedServersTest implements MetadataClient {
         Placements none = new Placements(List.of());
         new SubsystemCatalog(
                         CLUSTER,
-                        this,
+                        client,
                         none,
                         new VolumeOpener(none),
                         () -> Optional.of(new NvmePort(own, 3)),
@@ -73,19 +75,10 @@ final class UnresolvedServersTest implements MetadataClient {
         return ports.get(9, TimeUnit.SECONDS);
     }
 
-    @Override
-    public Answer submit(Command command) {
-        throw new AssertionError("nothing is to be changed");
-    }
-
-    @Override
-    public Answer ask(Query query) {
+    private static Answer published() {
         return new Answer.Published(
                 List.of(
                         new PublishedSubsystem(nqn(1), List.of(NAMED, LITERAL)),
                         new PublishedSubsystem(nqn(2), List.of(NAMED))));
     }
-
-    @Override
-    public void close() {}
 }

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.server.ScriptedClient;
 import io.ashlar.dataplane.shard.Placements;
 import io.ashlar.dataplane.volume.ExportInfo;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Lease;
@@ -25,9 +25,11 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Checks which volumes NBD clients can list and find. */
-final class VolumeCatalogTest implements MetadataClient {
+final class VolumeCatalogTest {
 
     private static final Publications PUBLISHED = Publications.NONE.with("node", false, false);
+
+    private final MetadataClient client = ScriptedClient.NONE.answer(Query.class, this::ask);
 
     private static VolumeRow volume(long id, String name, Publications publications) {
         return new VolumeRow(
@@ -49,7 +51,7 @@ final class VolumeCatalogTest implements MetadataClient {
     void listsWhatOpensByItsName() throws Exception {
         CompletableFuture<List<String>> names = new CompletableFuture<>();
         Placements none = new Placements(List.of());
-        new VolumeCatalog(this, none, new VolumeOpener(none))
+        new VolumeCatalog(client, none, new VolumeOpener(none))
                 .list(
                         new Reply<>() {
                             @Override
@@ -74,7 +76,7 @@ final class VolumeCatalogTest implements MetadataClient {
     private Optional<ErrorCode> refusal(String export) throws Exception {
         CompletableFuture<Optional<ErrorCode>> result = new CompletableFuture<>();
         Placements none = new Placements(List.of());
-        new VolumeCatalog(this, none, new VolumeOpener(none))
+        new VolumeCatalog(client, none, new VolumeOpener(none))
                 .find(
                         export,
                         Reply.of(
@@ -83,13 +85,7 @@ final class VolumeCatalogTest implements MetadataClient {
         return result.get(9, TimeUnit.SECONDS);
     }
 
-    @Override
-    public Answer submit(Command command) {
-        throw new AssertionError("nothing is to be changed");
-    }
-
-    @Override
-    public Answer ask(Query query) {
+    private Answer ask(Query query) {
         if (query instanceof Query.ShowVolume) {
             Publications shared =
                     Publications.NONE.with("node", false, true).with("nqn.host", false, true);
@@ -106,7 +102,4 @@ final class VolumeCatalogTest implements MetadataClient {
                         "published")
                 : new Answer.Volumes(List.of(volume(3, "unpublished", PUBLISHED.without("node"))));
     }
-
-    @Override
-    public void close() {}
 }

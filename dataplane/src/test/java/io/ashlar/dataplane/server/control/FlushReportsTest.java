@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ExtentId;
+import io.ashlar.dataplane.server.ScriptedClient;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.FlushedPosition;
 import java.util.ArrayList;
@@ -17,11 +17,14 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Checks that flush reports are rate-limited, and are not lost when the metadata group fails. */
-final class FlushReportsTest implements MetadataClient {
+final class FlushReportsTest {
+
+    private final MetadataClient client = ScriptedClient.NONE.answer(Command.class, this::submit);
+
     private final List<List<ExtentFlush>> sent = new ArrayList<>();
     private long now;
     private boolean down;
-    private final FlushReports reports = new FlushReports(this, () -> now);
+    private final FlushReports reports = new FlushReports(client, () -> now);
 
     private static ExtentFlush flush(long extent, long seq) {
         return new ExtentFlush(new ExtentId(extent), 1, new FlushedPosition(1, seq));
@@ -64,20 +67,11 @@ final class FlushReportsTest implements MetadataClient {
         assertEquals(flush(1001, 2), sent.getLast().getFirst());
     }
 
-    @Override
-    public Answer submit(Command command) {
+    private Answer submit(Command command) {
         if (down) {
             throw new StorageException(ErrorCode.UNAVAILABLE, "no leader");
         }
         sent.add(((Command.RecordFlushes) command).flushes());
         return new Answer.Done();
     }
-
-    @Override
-    public Answer ask(Query query) {
-        throw new AssertionError(query);
-    }
-
-    @Override
-    public void close() {}
 }

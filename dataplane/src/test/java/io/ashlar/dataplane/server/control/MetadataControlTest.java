@@ -10,6 +10,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.server.ScriptedClient;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
@@ -31,39 +32,18 @@ class MetadataControlTest {
 
     private static final Holder SELF = new Holder(new ServerId("server-1"), 7);
 
-    /** A metadata client that is closed during a request. */
-    private static final class Closing implements MetadataClient {
-
-        private final CountDownLatch asked = new CountDownLatch(1);
-        private final CountDownLatch closed = new CountDownLatch(1);
-
-        @Override
-        public Answer submit(Command command) {
-            asked.countDown();
-            try {
-                closed.await();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-            throw new StorageException(ErrorCode.UNAVAILABLE, "does not answer");
-        }
-
-        @Override
-        public Answer ask(Query query) {
-            return submit(new Command.ReleaseLease(new VolumeId(1), SELF, 1));
-        }
-
-        @Override
-        public void close() {
-            closed.countDown();
-        }
-    }
-
     /** Each request waits until the test lets it end; the first ones fail. */
-    private static final class Slow implements MetadataClient {
+    private static final class Slow {
         final BlockingQueue<Object> requests = new LinkedBlockingQueue<>();
         final Semaphore ends = new Semaphore(0);
         final AtomicInteger failures = new AtomicInteger();
+        final MetadataClient client =
+                ScriptedClient.NONE
+                        .answer(Command.class, _ -> new Answer.Done())
+                        .answer(
+                                Query.class,
+                                _ -> new Answer.Rejected(ErrorCode.NOT_FOUND, "no such volume"))
+                        .before(Object.class, this::arrive);
 
         private void arrive(Object request) {
             requests.add(request);
@@ -72,21 +52,6 @@ class MetadataControlTest {
                 throw new StorageException(ErrorCode.UNAVAILABLE, "does not answer");
             }
         }
-
-        @Override
-        public Answer submit(Command command) {
-            arrive(command);
-            return new Answer.Done();
-        }
-
-        @Override
-        public Answer ask(Query query) {
-            arrive(query);
-            return new Answer.Rejected(ErrorCode.NOT_FOUND, "no such volume");
-        }
-
-        @Override
-        public void close() {}
     }
 
     @Test
@@ -99,7 +64,7 @@ class MetadataControlTest {
         Slow group = new Slow();
         group.failures.set(2);
         CountDownLatch answers = new CountDownLatch(50);
-        try (MetadataControl control = new MetadataControl(group, SELF)) {
+        try (MetadataControl control = new MetadataControl(group.client, SELF)) {
             for (int i = 0; i < 50; i++) {
                 control.submit(
                         new Command.OriginCopied(new VolumeId(1), 1), _ -> answers.countDown());
@@ -117,7 +82,7 @@ class MetadataControlTest {
     void readsOfAVolumeThatGatherShareOneThatBeginsAfterThem() throws InterruptedException {
         Slow group = new Slow();
         CountDownLatch answers = new CountDownLatch(50);
-        try (MetadataControl control = new MetadataControl(group, SELF)) {
+        try (MetadataControl control = new MetadataControl(group.client, SELF)) {
             for (int i = 0; i < 50; i++) {
                 control.read(new VolumeId(1), _ -> answers.countDown());
             }
@@ -134,13 +99,14 @@ class MetadataControlTest {
         lines.start();
         logger.addAppender(lines);
         try {
-            Closing client = new Closing();
+            Slow group = new Slow();
+            group.failures.set(Integer.MAX_VALUE);
             CompletableFuture<Answer> answer = new CompletableFuture<>();
-            MetadataControl control = new MetadataControl(client, SELF);
+            MetadataControl control = new MetadataControl(group.client, SELF);
             control.submit(new Command.ReleaseLease(new VolumeId(1), SELF, 1), answer::complete);
-            client.asked.await();
+            group.requests.take();
             control.close();
-            client.close();
+            group.ends.release(100);
             assertInstanceOf(Answer.Rejected.class, answer.join());
             assertEquals(List.of(), lines.list);
         } finally {
@@ -153,22 +119,11 @@ class MetadataControlTest {
     void aLeaseIsRequestedWithoutTheAnnouncementOnlyDuringAnUpgrade(
             ErrorCode refusal, boolean requested) {
         MetadataClient group =
-                new MetadataClient() {
-                    @Override
-                    public Answer submit(Command command) {
-                        return command instanceof Command.RecordIdleExtents
-                                ? new Answer.Rejected(refusal, "refused")
-                                : new Answer.Done();
-                    }
-
-                    @Override
-                    public Answer ask(Query query) {
-                        throw new AssertionError(query);
-                    }
-
-                    @Override
-                    public void close() {}
-                };
+                ScriptedClient.NONE
+                        .answer(Command.class, _ -> new Answer.Done())
+                        .answer(
+                                Command.RecordIdleExtents.class,
+                                _ -> new Answer.Rejected(refusal, "refused"));
         try (MetadataControl control = new MetadataControl(group, SELF)) {
             CompletableFuture<Answer> answer = new CompletableFuture<>();
             control.acquire(new VolumeId(1), answer::complete);

@@ -9,10 +9,10 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.dataplane.server.ScriptedClient;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.NvmePort;
@@ -23,14 +23,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The server's row follows its configuration, whatever the metadata group supports. */
-class NvmeAdvertisementTest implements MetadataClient {
+class NvmeAdvertisementTest {
 
     private static final Holder SELF = new Holder(new ServerId("s"), 1);
     private static final HostPort ADDRESS = new HostPort("10.0.0.1", 4420);
 
     private final Catalog catalog = new Catalog(new ClusterId(new UUID(1, 1)));
+    private final MetadataClient client =
+            ScriptedClient.around(catalog).answer(Command.class, this::submit);
     private final NvmeAdvertisement advertisement =
-            new NvmeAdvertisement(this, SELF, () -> catalog.tables().servers().rows());
+            new NvmeAdvertisement(client, SELF, () -> catalog.tables().servers().rows());
     private boolean supported = true;
     private int submitted;
 
@@ -41,8 +43,7 @@ class NvmeAdvertisementTest implements MetadataClient {
                         SELF.server(), new UUID(2, 2), 1, "zone", ADDRESS, ADDRESS, List.of()));
     }
 
-    @Override
-    public Answer submit(Command command) {
+    private Answer submit(Command command) {
         submitted++;
         if (!supported) {
             throw new StorageException(ErrorCode.WRONG_VERSION, "an unknown command");
@@ -50,17 +51,9 @@ class NvmeAdvertisementTest implements MetadataClient {
         return catalog.submit(command);
     }
 
-    @Override
-    public Answer ask(Query query) {
-        return catalog.ask(query);
-    }
-
-    @Override
-    public void close() {}
-
     @Test
     void anOutdatedTableDoesNotTakeThePortAway() {
-        NvmeAdvertisement outdated = new NvmeAdvertisement(this, SELF, List::of);
+        NvmeAdvertisement outdated = new NvmeAdvertisement(client, SELF, List::of);
         outdated.run(Optional.of(ADDRESS));
 
         supported = false;

@@ -12,6 +12,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.nvme.ConnectedHost;
+import io.ashlar.dataplane.server.ScriptedClient;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
@@ -46,21 +47,9 @@ class PathReportsTest {
     private long now;
 
     private final MetadataClient client =
-            new MetadataClient() {
-                @Override
-                public Answer ask(Query query) {
-                    sent.add((Query.ReportPaths) query);
-                    return answer.apply(sent.getLast());
-                }
-
-                @Override
-                public Answer submit(Command command) {
-                    throw new AssertionError(command);
-                }
-
-                @Override
-                public void close() {}
-            };
+            ScriptedClient.NONE
+                    .answer(Query.ReportPaths.class, report -> answer.apply(report))
+                    .before(Query.ReportPaths.class, sent::add);
     private final PathReports reports = new PathReports(SELF, client, () -> connected);
 
     PathReportsTest() {

@@ -8,9 +8,8 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.dataplane.server.ScriptedClient;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Reachability;
 import io.ashlar.metadata.model.Holder;
@@ -32,32 +31,23 @@ class SizeReportsTest {
     private final List<MirrorSpace> mirrors = new ArrayList<>();
     private final List<Query.ReportSizes> sent = new ArrayList<>();
     private final Reachability leader = new Reachability();
-    private final SizeReports reports = new SizeReports(SELF, new Client());
+    private final SizeReports reports =
+            new SizeReports(
+                    SELF, ScriptedClient.NONE.answer(Query.ReportSizes.class, this::receive));
     private boolean losesReply;
     private boolean oldLeader;
     private long now;
 
-    private final class Client implements MetadataClient {
-        @Override
-        public Answer ask(Query query) {
-            sent.add((Query.ReportSizes) query);
-            Answer answer =
-                    oldLeader
-                            ? new Answer.Rejected(ErrorCode.WRONG_VERSION, "unknown query")
-                            : leader.heard(sent.getLast());
-            if (losesReply) {
-                throw new StorageException(ErrorCode.UNAVAILABLE, "the reply was lost");
-            }
-            return answer;
+    private Answer receive(Query.ReportSizes report) {
+        sent.add(report);
+        Answer answer =
+                oldLeader
+                        ? new Answer.Rejected(ErrorCode.WRONG_VERSION, "unknown query")
+                        : leader.heard(sent.getLast());
+        if (losesReply) {
+            throw new StorageException(ErrorCode.UNAVAILABLE, "the reply was lost");
         }
-
-        @Override
-        public Answer submit(Command command) {
-            throw new AssertionError(command);
-        }
-
-        @Override
-        public void close() {}
+        return answer;
     }
 
     SizeReportsTest() {

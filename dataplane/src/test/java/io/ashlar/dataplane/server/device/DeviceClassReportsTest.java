@@ -8,10 +8,9 @@ import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.dataplane.server.ScriptedClient;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceClass;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,26 +26,17 @@ import org.junit.jupiter.api.io.TempDir;
 class DeviceClassReportsTest {
 
     /** A group that refuses commands until it has been upgraded. */
-    private static final class Group implements MetadataClient {
+    private static final class Group {
         final List<Command> accepted = new ArrayList<>();
         boolean upgraded;
 
-        @Override
-        public Answer submit(Command command) {
+        Answer submit(Command command) {
             if (!upgraded) {
                 return new Answer.Rejected(ErrorCode.WRONG_VERSION, "a peer is older");
             }
             accepted.add(command);
             return new Answer.Done();
         }
-
-        @Override
-        public Answer ask(Query query) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void close() {}
     }
 
     @Test
@@ -55,7 +45,9 @@ class DeviceClassReportsTest {
         ServerId server = new ServerId("a");
         DeviceId device = new DeviceId(new UUID(1, 1));
         DeviceClass fast = new DeviceClass("fast");
-        DeviceClassReports reports = new DeviceClassReports(group, server);
+        DeviceClassReports reports =
+                new DeviceClassReports(
+                        ScriptedClient.NONE.answer(Command.class, group::submit), server);
         reports.add(
                 device, new DeviceConfig(Path.of("/"), () -> new ByteSize(1), Optional.of(fast)));
         reports.retry();

@@ -11,13 +11,13 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.dataplane.server.ScriptedClient;
 import io.ashlar.dataplane.server.control.Notices;
 import io.ashlar.dataplane.shard.Devices;
 import io.ashlar.dataplane.shard.Placements;
 import io.ashlar.dataplane.store.log.DeviceFormat;
 import io.ashlar.dataplane.store.log.LogStore;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * leader.
  */
 final class MirrorRollbackCheckTest {
+
     private static final ClusterId CLUSTER = new ClusterId(new UUID(1, 2));
 
     private final Notices notices = new Notices();
@@ -57,21 +58,9 @@ final class MirrorRollbackCheckTest {
 
     private MirrorRollbackCheck check(Answer answer) {
         MetadataClient client =
-                new MetadataClient() {
-                    @Override
-                    public Answer submit(Command command) {
-                        throw new AssertionError(command);
-                    }
-
-                    @Override
-                    public Answer ask(Query query) {
-                        queries.add(query);
-                        return answer;
-                    }
-
-                    @Override
-                    public void close() {}
-                };
+                ScriptedClient.NONE
+                        .answer(Query.class, _ -> answer)
+                        .before(Query.class, queries::add);
         return new MirrorRollbackCheck(
                 new RollbackReports(client, new Holder(new ServerId("s"), 1)),
                 new Placements(List.of()),

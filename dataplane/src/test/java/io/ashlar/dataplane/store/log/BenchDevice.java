@@ -204,4 +204,10 @@ final class BenchDevice implements IoTaskRunner {
     List<DamagedPage> knownDamage() {
         return core.knownDamage();
     }
+
+    /** Opens a device with a fixed boot id and salt. */
+    static BenchDevice firstBoot(DeviceFiles files, LogOptions options) throws IOException {
+        return new BenchDevice(
+                files, new DeviceEnvironment(Samples.boot("boot-1"), () -> 5), options);
+    }
 }

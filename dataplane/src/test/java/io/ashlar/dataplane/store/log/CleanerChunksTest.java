@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.store.log.format.BlockEntry;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import io.ashlar.dataplane.store.log.gc.Cleaner;
 import io.ashlar.dataplane.store.log.state.BlockMap;
 import io.ashlar.dataplane.store.log.state.Segments;
@@ -39,8 +38,7 @@ class CleanerChunksTest implements IoTaskRunner {
 
     @BeforeEach
     void fillTheFirstSegment() throws IOException {
-        DeviceFormat.format(
-                disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, 8L * SEGMENT, SEGMENT, 512));
+        Samples.format(disk, 8L * SEGMENT, SEGMENT);
         parts = new GoldenParts(disk);
         segments = parts.device.segments;
         writeAll();

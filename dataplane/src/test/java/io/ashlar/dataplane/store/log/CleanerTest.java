@@ -8,7 +8,6 @@ import io.ashlar.common.block.Payload;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import io.ashlar.dataplane.store.log.state.MapPageCache;
 import java.io.IOException;
 import java.util.List;
@@ -28,13 +27,10 @@ class CleanerTest {
     private final ForgetfulDisk disk = new ForgetfulDisk();
 
     private BenchDevice device(int pagesInMemory) throws IOException {
-        DeviceFormat.format(
-                disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, 32L << 20, SEGMENT, 512));
+        Samples.format(disk, 32L << 20, SEGMENT);
         BenchDevice device =
-                new BenchDevice(
-                        disk,
-                        new DeviceEnvironment(Samples.boot("boot-1"), () -> 5),
-                        new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, pagesInMemory, 1));
+                BenchDevice.firstBoot(
+                        disk, new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, pagesInMemory, 1));
         device.settle(
                 Samples.M1,
                 new StoreRequest.Create(Samples.label(1, (long) PAGES * Blocks.PER_PAGE)));

@@ -21,7 +21,6 @@ import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.log.format.DeviceTable;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import io.ashlar.dataplane.store.log.state.MapPage;
 import io.ashlar.metadata.model.MirrorReservation;
 import java.io.IOException;
@@ -42,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a device whose volumes ask for compression, against a copy of the blocks' checksums. */
 class CompressionTest {
+
     private static final int MIB = 1 << 20;
     private static final int PAGE = Blocks.PER_PAGE;
     private static final int PAGES = 512;
@@ -59,10 +59,7 @@ class CompressionTest {
     }
 
     private static BenchDevice formatted(ForgetfulDisk disk, int mebibytes) throws IOException {
-        DeviceFormat.format(
-                disk,
-                new Superblock(
-                        Samples.DEVICE, Samples.CLUSTER, (long) mebibytes * MIB, 2 * MIB, 512));
+        Samples.format(disk, (long) mebibytes * MIB, 2 * MIB);
         BenchDevice device = open(disk).compressing();
         device.settle(Samples.M1, new StoreRequest.Create(Samples.label(1, (long) PAGES * PAGE)));
         return device;

@@ -14,7 +14,6 @@ import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -49,8 +48,7 @@ class DamageTest {
     @BeforeEach
     void fill() throws IOException {
         disk = new ForgetfulDisk();
-        DeviceFormat.format(
-                disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, 16L * SEGMENT, SEGMENT, 512));
+        Samples.format(disk, 16L * SEGMENT, SEGMENT);
         BenchDevice device = open(disk);
         device.settle(Samples.M1, new StoreRequest.Create(Samples.label(5, 600)));
         for (int seq = 1; seq <= 200; seq++) {

@@ -19,7 +19,6 @@ import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.dataplane.store.file.DeviceFile;
 import io.ashlar.dataplane.store.log.format.LogFile;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import io.ashlar.dataplane.store.log.state.MapIndex;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -47,8 +46,7 @@ class DamagedPlacesTest {
     /** Creates a cleanly closed device with records before and after a checkpoint. */
     @BeforeEach
     void fill() throws IOException {
-        DeviceFormat.format(
-                disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, 16L * SEGMENT, SEGMENT, 512));
+        Samples.format(disk, 16L * SEGMENT, SEGMENT);
         BenchDevice device = open();
         device.settle(Samples.M1, new StoreRequest.Create(Samples.label(5, 600)));
         for (int seq = 1; seq <= CHANGES; seq++) {

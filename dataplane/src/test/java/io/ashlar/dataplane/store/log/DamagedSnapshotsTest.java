@@ -22,7 +22,6 @@ import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import io.ashlar.dataplane.store.log.state.MirrorState;
 import io.ashlar.dataplane.store.log.state.StoredPage;
 import io.ashlar.metadata.model.DamagedPage;
@@ -50,8 +49,7 @@ class DamagedSnapshotsTest {
 
     @BeforeEach
     void fill() throws IOException {
-        DeviceFormat.format(
-                disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, 4L << 20, 256 << 10, 512));
+        Samples.format(disk, 4L << 20, 256 << 10);
         open();
         done(new StoreRequest.Create(Samples.label(5, 600)));
         change(REWRITTEN);

@@ -16,7 +16,6 @@ import io.ashlar.dataplane.store.file.CachedBytes;
 import io.ashlar.dataplane.store.file.DeviceFile;
 import io.ashlar.dataplane.store.file.DirectoryFiles;
 import io.ashlar.dataplane.store.log.format.LogFile;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import io.ashlar.dataplane.store.log.task.IncrementalJobs;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -248,8 +247,7 @@ class DeviceFailureTest {
     @Test
     void aSyncThatFailsWhileTheDeviceIsOpenedMakesTheMirrorsSuspect() throws IOException {
         ForgetfulDisk disk = new ForgetfulDisk();
-        DeviceFormat.format(
-                disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, 32L << 20, 1 << 20, 512));
+        Samples.format(disk, 32L << 20, 1 << 20);
         DeviceEnvironment same = new DeviceEnvironment(Samples.boot("boot-1"), () -> 5);
         BenchDevice killed = new BenchDevice(disk, same, OPTIONS);
         killed.settle(Samples.M1, new StoreRequest.Create(Samples.label(1, 256)));
@@ -333,11 +331,8 @@ class DeviceFailureTest {
     @Test
     void aScanOfALargeMapDoesNotBlockOtherRequests() throws IOException {
         ForgetfulDisk disk = new ForgetfulDisk();
-        DeviceFormat.format(
-                disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, 32L << 20, 1 << 20, 512));
-        BenchDevice device =
-                new BenchDevice(
-                        disk, new DeviceEnvironment(Samples.boot("boot-1"), () -> 5), OPTIONS);
+        Samples.format(disk, 32L << 20, 1 << 20);
+        BenchDevice device = BenchDevice.firstBoot(disk, OPTIONS);
         long pages = 3 * IncrementalJobs.PAGES;
         device.settle(Samples.M1, new StoreRequest.Create(Samples.label(1, pages * 256)));
         device.settle(Samples.M2, new StoreRequest.Create(Samples.label(2, 256)));

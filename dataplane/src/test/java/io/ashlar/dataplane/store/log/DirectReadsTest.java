@@ -16,7 +16,6 @@ import io.ashlar.dataplane.store.ReadLoop;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.AsyncReader;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import io.ashlar.dataplane.store.log.read.DiskReads;
 import io.ashlar.dataplane.store.log.read.FastPathReads;
 import io.ashlar.dataplane.store.log.state.BlockMap;
@@ -41,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests direct reads on an event loop, with controlled interleavings. Nothing is in the page cache.
  */
 final class DirectReadsTest {
+
     private static final StoreAnswer REPEATED =
             new StoreAnswer.Failed(ErrorCode.IO, "repeated on the device thread");
 
@@ -78,8 +78,7 @@ final class DirectReadsTest {
 
     @BeforeEach
     void open() throws IOException {
-        DeviceFormat.format(
-                disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, 16L << 20, 1 << 20, 512));
+        Samples.format(disk, 16L << 20, 1 << 20);
         AsyncReader reader =
                 (_, at, length, ended) ->
                         started.add(
@@ -88,9 +87,8 @@ final class DirectReadsTest {
                                                 .asSlice(at, length),
                                         ended));
         device =
-                new BenchDevice(
+                BenchDevice.firstBoot(
                         new FaultyFiles(disk, new EmptyPageCache(_ -> reader)),
-                        new DeviceEnvironment(Samples.boot("boot-1"), () -> 5),
                         new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 4, 1));
         device.settle(M1, new StoreRequest.Create(Samples.label(1, 16 << 8)));
         reads = device.fastPathReads(diskReads, (_, _, reply) -> reply.accept(REPEATED));

@@ -17,7 +17,6 @@ import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.CachedBytes;
 import io.ashlar.dataplane.store.file.DeviceFile;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import io.ashlar.dataplane.store.log.read.DiskReads;
 import io.ashlar.dataplane.store.log.read.FastPathReads;
 import io.ashlar.dataplane.store.log.state.BlockMap;
@@ -75,8 +74,7 @@ final class FastPathReadsTest {
 
     @BeforeEach
     void open() throws IOException {
-        DeviceFormat.format(
-                disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, 16L << 20, 1 << 20, 512));
+        Samples.format(disk, 16L << 20, 1 << 20);
         FaultyFiles.Fault fault =
                 new FaultyFiles.Fault() {
                     @Override
@@ -94,9 +92,8 @@ final class FastPathReadsTest {
                     }
                 };
         device =
-                new BenchDevice(
+                BenchDevice.firstBoot(
                         new FaultyFiles(disk, fault),
-                        new DeviceEnvironment(Samples.boot("boot-1"), () -> 5),
                         new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 4, 1));
         device.settle(M1, new StoreRequest.Create(Samples.label(1, BLOCKS)));
         quick = device.fastPathReads(diskReads, (id, request, reply) -> leftOver.add(request));

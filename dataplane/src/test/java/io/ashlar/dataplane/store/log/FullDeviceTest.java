@@ -17,7 +17,6 @@ import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import io.ashlar.dataplane.store.log.state.TailIndex;
 import java.io.IOException;
 import java.util.Arrays;
@@ -47,14 +46,10 @@ final class FullDeviceTest {
 
     private void open(int segmentBytes) throws IOException {
         ForgetfulDisk disk = new ForgetfulDisk();
-        DeviceFormat.format(
-                disk,
-                new Superblock(Samples.DEVICE, Samples.CLUSTER, 32L << 20, segmentBytes, 512));
+        Samples.format(disk, 32L << 20, segmentBytes);
         device =
-                new BenchDevice(
-                        disk,
-                        new DeviceEnvironment(Samples.boot("boot-1"), () -> 5),
-                        new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 1 << 10, 1));
+                BenchDevice.firstBoot(
+                        disk, new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 1 << 10, 1));
         done(M1, new StoreRequest.Create(Samples.label(1, 1 << 16)));
         done(M2, new StoreRequest.Create(Samples.label(2, 1 << 16)));
     }

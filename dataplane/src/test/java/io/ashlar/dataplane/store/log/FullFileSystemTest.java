@@ -15,7 +15,6 @@ import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.DeviceFile;
 import io.ashlar.dataplane.store.log.format.LogFile;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import io.ashlar.dataplane.store.log.format.TwinFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -64,12 +63,10 @@ final class FullFileSystemTest {
     @BeforeEach
     void open() throws IOException {
         ForgetfulDisk disk = new ForgetfulDisk();
-        DeviceFormat.format(
-                disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, 32L << 20, 1 << 20, 512));
+        Samples.format(disk, 32L << 20, 1 << 20);
         device =
-                new BenchDevice(
+                BenchDevice.firstBoot(
                         new FaultyFiles(disk, tight),
-                        new DeviceEnvironment(Samples.boot("boot-1"), () -> 5),
                         new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 1 << 10, 1));
         done(new StoreRequest.Create(Samples.label(1, 1 << 16)));
     }

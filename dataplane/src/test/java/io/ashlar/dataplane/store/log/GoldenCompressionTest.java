@@ -10,7 +10,6 @@ import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.log.format.DeviceTable;
 import io.ashlar.dataplane.store.log.format.MapRoot;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import io.ashlar.dataplane.store.log.format.TwinFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.Test;
  * with its version.
  */
 class GoldenCompressionTest {
+
     private static final int BLOCKS = 16;
 
     @Test
@@ -62,8 +62,7 @@ class GoldenCompressionTest {
      */
     public static void main(String[] args) throws IOException {
         ForgetfulDisk disk = new ForgetfulDisk();
-        DeviceFormat.format(
-                disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, 4 << 20, 256 << 10, 512));
+        Samples.format(disk, 4 << 20, 256 << 10);
         BenchDevice device =
                 new BenchDevice(
                                 disk,

@@ -14,7 +14,6 @@ import io.ashlar.dataplane.store.Standing;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import io.ashlar.metadata.model.EpochStart;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -38,9 +37,7 @@ class GoldenFormatTest {
     /** A device with one record of each kind that a mirror appends. */
     private static ForgetfulDisk written() throws IOException {
         ForgetfulDisk disk = new ForgetfulDisk();
-        DeviceFormat.format(
-                disk,
-                new Superblock(Samples.DEVICE, Samples.CLUSTER, 8L * (64 << 10), 64 << 10, 512));
+        Samples.format(disk, 8L * (64 << 10), 64 << 10);
         BenchDevice device =
                 new BenchDevice(disk, new DeviceEnvironment(Samples.boot("boot-1"), () -> 0x5a17));
         device.settle(Samples.M1, new StoreRequest.Create(Samples.label(5, 600)));

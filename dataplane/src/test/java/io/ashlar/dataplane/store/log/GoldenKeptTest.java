@@ -20,7 +20,6 @@ import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.dataplane.store.log.format.DeviceTable;
 import io.ashlar.dataplane.store.log.format.RecordType;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import io.ashlar.dataplane.store.log.format.TwinFile;
 import io.ashlar.dataplane.store.log.state.BlockMap;
 import java.io.IOException;
@@ -75,8 +74,7 @@ class GoldenKeptTest {
 
     private static ForgetfulDisk written() throws IOException {
         ForgetfulDisk disk = new ForgetfulDisk();
-        DeviceFormat.format(
-                disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, 8L * SEGMENT, SEGMENT, 512));
+        Samples.format(disk, 8L * SEGMENT, SEGMENT);
         GoldenParts parts = new GoldenParts(disk);
         parts.append(RESYNC);
         for (JournalRecord.Write change : CHANGES) {

@@ -18,7 +18,6 @@ import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.log.format.DeviceTable;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import io.ashlar.dataplane.store.log.format.TwinFile;
 import io.ashlar.dataplane.store.log.write.PendingRecord;
 import java.io.IOException;
@@ -57,8 +56,7 @@ class GoldenSnapshotsTest {
 
     private static ForgetfulDisk written() throws IOException {
         ForgetfulDisk disk = new ForgetfulDisk();
-        DeviceFormat.format(
-                disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, 8L * SEGMENT, SEGMENT, 512));
+        Samples.format(disk, 8L * SEGMENT, SEGMENT);
         GoldenParts parts = new GoldenParts(disk);
         parts.durability.raiseVersion(DeviceTable.SNAPSHOTS);
         parts.sync();

@@ -10,7 +10,6 @@ import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.DeviceFile;
 import io.ashlar.dataplane.store.log.format.LogFile;
 import io.ashlar.dataplane.store.log.format.SegmentHeader;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Random;
@@ -39,10 +38,7 @@ class KilledWhileFullTest {
 
     @BeforeEach
     void fill() throws IOException {
-        DeviceFormat.format(
-                disk,
-                new Superblock(
-                        Samples.DEVICE, Samples.CLUSTER, (long) SEGMENTS * SEGMENT, SEGMENT, 512));
+        Samples.format(disk, (long) SEGMENTS * SEGMENT, SEGMENT);
         open(0);
         done(new StoreRequest.Create(Samples.label(1, BLOCKS)));
         while (write((int) (seq * MOST % BLOCKS), MOST)) {}

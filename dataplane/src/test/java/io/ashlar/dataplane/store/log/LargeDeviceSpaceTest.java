@@ -8,7 +8,6 @@ import io.ashlar.common.block.Payload;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import java.io.IOException;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -17,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the smaller pools and the higher fill limit of large devices. */
 class LargeDeviceSpaceTest {
+
     private static final int RUN = 4;
     private final Random random = new Random(1);
     private final Payload data = Samples.payload(1, RUN);
@@ -26,8 +26,7 @@ class LargeDeviceSpaceTest {
     private BenchDevice open(long capacity, int segmentBytes, LogOptions options)
             throws IOException {
         disk = new ForgetfulDisk();
-        DeviceFormat.format(
-                disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, capacity, segmentBytes, 512));
+        Samples.format(disk, capacity, segmentBytes);
         return new BenchDevice(
                 disk, new DeviceEnvironment(Samples.boot("boot-1"), random::nextLong), options);
     }

@@ -15,7 +15,6 @@ import io.ashlar.dataplane.store.file.DeviceFile;
 import io.ashlar.dataplane.store.file.DeviceFiles;
 import io.ashlar.dataplane.store.file.DirectoryFiles;
 import io.ashlar.dataplane.store.log.format.LogFile;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import io.ashlar.dataplane.store.log.gc.LogShrinker;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -54,8 +53,7 @@ class LogShrinkerTest {
     }
 
     private BenchDevice withTwoMirrors(DeviceFiles files) throws IOException {
-        DeviceFormat.format(
-                files, new Superblock(Samples.DEVICE, Samples.CLUSTER, CAPACITY, SEGMENT, 512));
+        Samples.format(files, CAPACITY, SEGMENT);
         BenchDevice device = open(files, "boot-1");
         done(device, M1, new StoreRequest.Create(Samples.label(1, WRITES)));
         done(device, M2, new StoreRequest.Create(Samples.label(2, WRITES)));

@@ -14,7 +14,6 @@ import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.log.format.LogFile;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -30,14 +29,11 @@ class ManySnapshotsTest {
     private long seq;
 
     private BenchDevice device(long pages, int pagesInMemory) throws IOException {
-        DeviceFormat.format(
-                disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, CAPACITY, 1 << 20, 512));
+        Samples.format(disk, CAPACITY, 1 << 20);
         disk.open(LogFile.NAME).orElseThrow().write(ByteBuffer.allocate(1), CAPACITY - 1);
         BenchDevice device =
-                new BenchDevice(
-                        disk,
-                        new DeviceEnvironment(Samples.boot("boot-1"), () -> 5),
-                        new LogOptions(1 << 20, 1 << 20, 1 << 20, 0, pagesInMemory, 1));
+                BenchDevice.firstBoot(
+                        disk, new LogOptions(1 << 20, 1 << 20, 1 << 20, 0, pagesInMemory, 1));
         StoreRequest create = new StoreRequest.Create(Samples.label(1, pages * Blocks.PER_PAGE));
         assertEquals(new StoreAnswer.Done(), device.settle(M1, create));
         return device;

@@ -11,7 +11,6 @@ import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.log.format.BlockEntry;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import io.ashlar.dataplane.store.log.state.BlockMap;
 import io.ashlar.dataplane.store.log.state.StoredPage;
 import java.io.IOException;
@@ -35,8 +34,7 @@ final class MapIndexTest {
     /** Writes one block in each page, and checkpoints. */
     @BeforeEach
     void fill() throws IOException {
-        DeviceFormat.format(
-                disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, 32L << 20, 1 << 20, 512));
+        Samples.format(disk, 32L << 20, 1 << 20);
         open();
         device.settle(
                 Samples.M1,

@@ -9,7 +9,6 @@ import io.ashlar.common.block.Payload;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import java.io.IOException;
 import java.util.LongSummaryStatistics;
 import java.util.Random;
@@ -35,10 +34,7 @@ class PacedCleaningTest {
 
     @BeforeEach
     void open() throws IOException {
-        DeviceFormat.format(
-                disk,
-                new Superblock(
-                        Samples.DEVICE, Samples.CLUSTER, (long) SEGMENTS * SEGMENT, SEGMENT, 512));
+        Samples.format(disk, (long) SEGMENTS * SEGMENT, SEGMENT);
         device =
                 new BenchDevice(
                         disk,

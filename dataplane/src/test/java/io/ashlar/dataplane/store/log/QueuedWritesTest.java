@@ -14,7 +14,6 @@ import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.dataplane.store.file.DeviceFile;
 import io.ashlar.dataplane.store.file.WriteBehind;
 import io.ashlar.dataplane.store.log.format.LogFile;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import io.ashlar.dataplane.store.log.write.BatchMemory;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -30,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a device on a disk that completes direct writes as late as possible, or never. */
 final class QueuedWritesTest implements FaultyFiles.Fault {
+
     private static final int SEGMENT = 2 << 20;
     private static final int BLOCKS = 4096;
     private static final LogOptions OPTIONS = new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 64, 1);
@@ -48,8 +48,7 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
 
     @BeforeEach
     void create() throws IOException {
-        DeviceFormat.format(
-                disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, 32L * SEGMENT, SEGMENT, 512));
+        Samples.format(disk, 32L * SEGMENT, SEGMENT);
         device = open();
         device.settle(Samples.M1, new StoreRequest.Create(Samples.label(1, BLOCKS)));
     }

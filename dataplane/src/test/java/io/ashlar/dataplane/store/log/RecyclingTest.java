@@ -10,7 +10,6 @@ import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.DeviceFiles;
 import io.ashlar.dataplane.store.file.DirectoryFiles;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;
@@ -36,9 +35,7 @@ class RecyclingTest {
         int blocks = mebibytes * Blocks.PER_PAGE;
         Random random = new Random(1);
         DeviceFiles files = DirectoryFiles.hold(directory);
-        DeviceFormat.format(
-                files,
-                new Superblock(Samples.DEVICE, Samples.CLUSTER, 64L * SEGMENT, SEGMENT, 512));
+        Samples.format(files, 64L * SEGMENT, SEGMENT);
         BenchDevice device =
                 new BenchDevice(
                         files,

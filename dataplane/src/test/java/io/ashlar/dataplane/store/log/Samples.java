@@ -13,7 +13,10 @@ import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.dataplane.store.file.DeviceFiles;
 import io.ashlar.dataplane.store.log.format.PageCacheIdentity;
+import io.ashlar.dataplane.store.log.format.Superblock;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.UUID;
@@ -80,5 +83,10 @@ public final class Samples {
 
     static BlockRange range(long first, int count) {
         return new BlockRange(first, count);
+    }
+
+    /** Formats a device with sectors of 512 bytes. */
+    static void format(DeviceFiles files, long capacity, int segmentBytes) throws IOException {
+        DeviceFormat.format(files, new Superblock(DEVICE, CLUSTER, capacity, segmentBytes, 512));
     }
 }

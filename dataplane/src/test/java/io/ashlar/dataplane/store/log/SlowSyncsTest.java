@@ -9,7 +9,6 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,13 +101,10 @@ class SlowSyncsTest {
 
         Story(long seed) throws IOException {
             random = new Random(seed);
-            DeviceFormat.format(
-                    disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, 32L << 20, 1 << 20, 512));
+            Samples.format(disk, 32L << 20, 1 << 20);
             device =
-                    new BenchDevice(
-                            disk,
-                            new DeviceEnvironment(Samples.boot("boot-1"), () -> 5),
-                            new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 1 << 10, 1));
+                    BenchDevice.firstBoot(
+                            disk, new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 1 << 10, 1));
             writers =
                     List.of(
                             new Writer(disk, device, Samples.M1),

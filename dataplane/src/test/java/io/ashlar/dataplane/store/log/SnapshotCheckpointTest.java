@@ -18,7 +18,6 @@ import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.log.format.LogFile;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import io.ashlar.dataplane.store.log.state.BlockMap;
 import io.ashlar.dataplane.store.log.state.Device;
 import io.ashlar.dataplane.store.log.state.MirrorState;
@@ -47,8 +46,7 @@ class SnapshotCheckpointTest {
 
     @Test
     void recoveryAfterAKillRestoresExactlyTheLiveVersions() throws IOException {
-        DeviceFormat.format(
-                disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, CAPACITY, 1 << 20, 512));
+        Samples.format(disk, CAPACITY, 1 << 20);
         disk.open(LogFile.NAME).orElseThrow().write(ByteBuffer.allocate(1), CAPACITY - 1);
         Arrays.fill(now, Checksum.ZERO_BLOCK);
         BenchDevice device = open(disk);
@@ -78,8 +76,7 @@ class SnapshotCheckpointTest {
     }
 
     private static BenchDevice open(ForgetfulDisk from) throws IOException {
-        return new BenchDevice(
-                from, new DeviceEnvironment(Samples.boot("boot-1"), () -> 5), OPTIONS);
+        return BenchDevice.firstBoot(from, OPTIONS);
     }
 
     private static void done(BenchDevice device, StoreRequest request) {

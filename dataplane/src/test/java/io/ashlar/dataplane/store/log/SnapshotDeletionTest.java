@@ -17,7 +17,6 @@ import io.ashlar.dataplane.journal.Cut;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -45,8 +44,7 @@ class SnapshotDeletionTest {
 
     @BeforeEach
     void format() throws IOException {
-        DeviceFormat.format(
-                disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, CAPACITY, SEGMENT, 512));
+        Samples.format(disk, CAPACITY, SEGMENT);
         device = open(disk, "boot-1");
     }
 

@@ -21,7 +21,6 @@ import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import io.ashlar.dataplane.store.log.state.MirrorState;
 import io.ashlar.dataplane.store.log.state.SpaceCensus;
 import io.ashlar.metadata.model.MirrorSpace;
@@ -78,9 +77,7 @@ class SnapshotModelTest {
 
     @BeforeEach
     void format() throws IOException {
-        DeviceFormat.format(
-                disk,
-                new Superblock(Samples.DEVICE, Samples.CLUSTER, SEGMENTS * SEGMENT, SEGMENT, 512));
+        Samples.format(disk, SEGMENTS * SEGMENT, SEGMENT);
         open();
     }
 

@@ -16,7 +16,6 @@ import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.log.format.LogFile;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Set;
@@ -43,15 +42,12 @@ class SnapshotSpaceTest {
 
     @BeforeEach
     void open() throws IOException {
-        DeviceFormat.format(
-                disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, CAPACITY, 1 << 20, 512));
+        Samples.format(disk, CAPACITY, 1 << 20);
         // Size the file once, because this disk copies a file whenever it grows.
         disk.open(LogFile.NAME).orElseThrow().write(ByteBuffer.allocate(1), CAPACITY - 1);
         device =
-                new BenchDevice(
-                        disk,
-                        new DeviceEnvironment(Samples.boot("boot-1"), () -> 5),
-                        new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 1 << 10, 1));
+                BenchDevice.firstBoot(
+                        disk, new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 1 << 10, 1));
         assertDone(
                 device.settle(
                         M1,

@@ -19,7 +19,6 @@ import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import io.ashlar.metadata.model.MirrorReservation;
 import io.ashlar.metadata.model.SpaceDemand.RefusedCopy;
 import io.ashlar.metadata.model.SpaceLimits;
@@ -53,13 +52,10 @@ final class SpaceAdmissionTest {
     @BeforeEach
     void open() throws IOException {
         ForgetfulDisk disk = new ForgetfulDisk();
-        DeviceFormat.format(
-                disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, 32 * MIB, 1 << 20, 512));
+        Samples.format(disk, 32 * MIB, 1 << 20);
         device =
-                new BenchDevice(
-                        disk,
-                        new DeviceEnvironment(Samples.boot("boot-1"), () -> 5),
-                        new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 1 << 10, 1));
+                BenchDevice.firstBoot(
+                        disk, new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 1 << 10, 1));
         done(M1, new StoreRequest.Create(Samples.label(1, 1 << 16)));
         done(M2, new StoreRequest.Create(Samples.label(2, 1 << 16)));
     }

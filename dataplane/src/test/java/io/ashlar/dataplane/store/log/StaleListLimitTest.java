@@ -15,7 +15,6 @@ import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.log.format.LogFile;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,8 +32,7 @@ final class StaleListLimitTest {
 
     @BeforeEach
     void startAsManyAsFit() throws IOException {
-        DeviceFormat.format(
-                disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, CAPACITY, 2 << 20, 512));
+        Samples.format(disk, CAPACITY, 2 << 20);
         // Size the file once, because this disk copies a file whenever it grows.
         disk.open(LogFile.NAME).orElseThrow().write(ByteBuffer.allocate(1), CAPACITY - 1);
         device = new BenchDevice(disk, new DeviceEnvironment(Samples.boot("boot-1"), () -> 5));

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.StoreRequest;
-import io.ashlar.dataplane.store.log.format.Superblock;
 import java.io.IOException;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
@@ -36,8 +35,7 @@ class StaleRecordsTest {
      */
     private Position lastAfterTwoCrashes(LongSupplier salts) throws IOException {
         ForgetfulDisk disk = new ForgetfulDisk();
-        DeviceFormat.format(
-                disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, 8L * SEGMENT, SEGMENT, 512));
+        Samples.format(disk, 8L * SEGMENT, SEGMENT);
         BenchDevice device =
                 new BenchDevice(disk, new DeviceEnvironment(Samples.boot("boot-1"), salts));
         device.settle(Samples.M1, new StoreRequest.Create(Samples.label(5, 600)));
