@@ -1,8 +1,12 @@
 package io.ashlar.metadata.catalog;
 
 import static java.util.stream.Collectors.toMap;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
@@ -85,5 +89,29 @@ public final class Cluster {
 
     public static VolumeView view(Answer answer) {
         return ((Answer.Volume) answer).view();
+    }
+
+    /** Returns the same registration with other devices. */
+    public static Command.RegisterServer offering(
+            Command.RegisterServer r, List<Command.OfferedDevice> devices) {
+        return new Command.RegisterServer(
+                r.server(),
+                r.identity(),
+                r.nonce(),
+                r.zone(),
+                r.peerAddress(),
+                r.nbdAddress(),
+                devices);
+    }
+
+    /** Returns the code of an answer that must be a refusal. */
+    public static ErrorCode refusal(Answer answer) {
+        return assertInstanceOf(Answer.Rejected.class, answer).code();
+    }
+
+    public static void assertRefused(ErrorCode code, String reason, Answer answer) {
+        Answer.Rejected refusal = assertInstanceOf(Answer.Rejected.class, answer);
+        assertEquals(code, refusal.code(), refusal::message);
+        assertTrue(refusal.message().contains(reason), refusal::message);
     }
 }

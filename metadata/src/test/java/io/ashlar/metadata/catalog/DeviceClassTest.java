@@ -2,6 +2,7 @@ package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.ABLE;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
+import static io.ashlar.metadata.catalog.Cluster.assertRefused;
 import static io.ashlar.metadata.catalog.Cluster.device;
 import static io.ashlar.metadata.catalog.Cluster.register;
 import static io.ashlar.metadata.catalog.Cluster.server;
@@ -9,7 +10,6 @@ import static io.ashlar.metadata.catalog.Cluster.view;
 import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.DeviceId;
@@ -68,12 +68,6 @@ class DeviceClassTest {
         return catalog.tables().locations().rows().stream()
                 .map(LocationRow::device)
                 .collect(toSet());
-    }
-
-    private static void assertRefused(ErrorCode code, String reason, Answer answer) {
-        Answer.Rejected refusal = assertInstanceOf(Answer.Rejected.class, answer);
-        assertEquals(code, refusal.code());
-        assertTrue(refusal.message().contains(reason), refusal.message());
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.holder;
+import static io.ashlar.metadata.catalog.Cluster.refusal;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -59,10 +60,6 @@ class EncryptionTest {
 
     private Answer acquire(VolumeId volume, int server) {
         return catalog.submit(new Command.AcquireLease(volume, holder(server, 1), false));
-    }
-
-    private static ErrorCode refusal(Answer answer) {
-        return assertInstanceOf(Answer.Rejected.class, answer).code();
     }
 
     @Test

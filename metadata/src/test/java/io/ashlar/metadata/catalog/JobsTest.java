@@ -49,6 +49,7 @@ import org.junit.jupiter.api.Test;
 
 /** Backup jobs from their schedule to the end of a run, with runners that fail. */
 class JobsTest {
+
     private static final Answer DONE = new Answer.Done();
     private static final Duration HOUR = Duration.ofHours(1);
     private static final BackupTask TASK = new BackupTask("/backups", "", BackupTask.Keep.ALL);
@@ -136,10 +137,8 @@ class JobsTest {
                 DONE, catalog.submit(new Command.EndJob(job, state(job).epoch(), false, reason)));
     }
 
-    private void assertRefused(ErrorCode code, String text, Command command) {
-        Answer.Rejected rejected = assertInstanceOf(Answer.Rejected.class, catalog.submit(command));
-        assertEquals(code, rejected.code(), rejected.message());
-        assertTrue(rejected.message().contains(text), rejected.message());
+    private void assertRefused(ErrorCode code, String reason, Command command) {
+        Cluster.assertRefused(code, reason, catalog.submit(command));
     }
 
     private List<NewsKind> news() {

@@ -69,15 +69,7 @@ final class LargeCluster {
                     devicesOf(n).stream()
                             .map(id -> new Command.OfferedDevice(id, "/disk/" + id, deviceBytes))
                             .toList();
-            submit(
-                    new Command.RegisterServer(
-                            one.server(),
-                            one.identity(),
-                            one.nonce(),
-                            one.zone(),
-                            one.peerAddress(),
-                            one.nbdAddress(),
-                            devices));
+            submit(Cluster.offering(one, devices));
         }
         report();
     }

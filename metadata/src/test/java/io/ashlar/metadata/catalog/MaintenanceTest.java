@@ -2,6 +2,7 @@ package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.ABLE;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
+import static io.ashlar.metadata.catalog.Cluster.assertRefused;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.device;
 import static io.ashlar.metadata.catalog.Cluster.holder;
@@ -47,6 +48,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests maintenance mode, on a volume with mirrors on servers 1 to 3 of four. */
 class MaintenanceTest {
+
     private static final Answer DONE = new Answer.Done();
     private static final Duration HOUR = Duration.ofHours(1);
     private static final long GRACE = ClusterSettings.DEFAULT.repairAfter().toNanos();
@@ -115,12 +117,6 @@ class MaintenanceTest {
         Answer.MembersChanged answer =
                 (Answer.MembersChanged) catalog.submit(new Command.ChangeMembers(List.of(change)));
         assertTrue(answer.results().getFirst().applied());
-    }
-
-    private static void assertRefused(ErrorCode code, String text, Answer answer) {
-        Answer.Rejected rejected = assertInstanceOf(Answer.Rejected.class, answer);
-        assertEquals(code, rejected.code());
-        assertTrue(rejected.message().contains(text), rejected.message());
     }
 
     private Plan plan(TablesView tables, int level, Command command) {

@@ -5,6 +5,7 @@ import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.catalog;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.holder;
+import static io.ashlar.metadata.catalog.Cluster.refusal;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -12,7 +13,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceClass;
@@ -55,10 +55,6 @@ class MirrorRulesTest {
 
     private List<Command> commands(VolumePolicy policy) {
         return List.of(create(policy), new Command.ConfigureVolume(plain.id(), PLAIN, policy));
-    }
-
-    private static ErrorCode refusal(Answer answer) {
-        return assertInstanceOf(Answer.Rejected.class, answer).code();
     }
 
     @Test

@@ -87,9 +87,7 @@ class NvmeTest {
     }
 
     private void refused(ErrorCode code, String reason, Command command) {
-        Answer.Rejected rejected = assertInstanceOf(Answer.Rejected.class, catalog.submit(command));
-        assertEquals(code, rejected.code(), rejected::message);
-        assertTrue(rejected.message().contains(reason), rejected::message);
+        Cluster.assertRefused(code, reason, catalog.submit(command));
     }
 
     private void allListen() {

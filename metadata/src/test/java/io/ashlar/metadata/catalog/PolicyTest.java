@@ -4,6 +4,7 @@ import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.catalog;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.holder;
+import static io.ashlar.metadata.catalog.Cluster.refusal;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -58,10 +59,6 @@ class PolicyTest {
 
     private Answer configure(VolumePolicy next) {
         return catalog.submit(new Command.ConfigureVolume(id, row().policy(), next));
-    }
-
-    private static ErrorCode refusal(Answer answer) {
-        return assertInstanceOf(Answer.Rejected.class, answer).code();
     }
 
     @Test

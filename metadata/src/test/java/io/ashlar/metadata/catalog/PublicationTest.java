@@ -4,6 +4,7 @@ import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.catalog;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.holder;
+import static io.ashlar.metadata.catalog.Cluster.refusal;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -43,10 +44,6 @@ class PublicationTest {
                 .view()
                 .volume()
                 .publications();
-    }
-
-    private static ErrorCode refusal(Answer answer) {
-        return assertInstanceOf(Answer.Rejected.class, answer).code();
     }
 
     @Test

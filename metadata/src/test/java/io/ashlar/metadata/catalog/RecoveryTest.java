@@ -165,15 +165,7 @@ final class RecoveryTest {
         Command.OfferedDevice disk =
                 new Command.OfferedDevice(
                         device(2), "/disk/2", 100 * Cluster.GIB, new DeviceGeneration(1, 1));
-        accepted(
-                new Command.RegisterServer(
-                        again.server(),
-                        again.identity(),
-                        2,
-                        again.zone(),
-                        again.peerAddress(),
-                        again.nbdAddress(),
-                        List.of(disk)));
+        accepted(Cluster.offering(again, List.of(disk)));
         refused(ErrorCode.UNAVAILABLE, "not yet reported", override(NEW));
 
         catalog.ask(new Query.Heartbeat(server(2), 2, Cluster.ABLE));
@@ -228,9 +220,7 @@ final class RecoveryTest {
         assertFalse(answer instanceof Answer.Rejected, answer::toString);
     }
 
-    private void refused(ErrorCode code, String text, Command command) {
-        Answer.Rejected refusal = assertInstanceOf(Answer.Rejected.class, catalog.submit(command));
-        assertEquals(code, refusal.code(), refusal::message);
-        assertTrue(refusal.message().contains(text), refusal::message);
+    private void refused(ErrorCode code, String reason, Command command) {
+        Cluster.assertRefused(code, reason, catalog.submit(command));
     }
 }

@@ -57,16 +57,7 @@ class ServerTest {
     @Test
     void refusesADeviceOfAnotherServer() {
         RegisterServer r = register(3, 1);
-        Answer.Rejected answer =
-                rejected(
-                        new RegisterServer(
-                                r.server(),
-                                r.identity(),
-                                1,
-                                r.zone(),
-                                r.peerAddress(),
-                                r.nbdAddress(),
-                                register(1, 1).devices()));
+        Answer.Rejected answer = rejected(Cluster.offering(r, register(1, 1).devices()));
         assertEquals(ErrorCode.ALREADY_EXISTS, answer.code());
         assertTrue(answer.message().contains("server-1"), answer.message());
     }
@@ -74,15 +65,7 @@ class ServerTest {
     @Test
     void marksADeviceFailedThatItsServerOffersNoMore() {
         RegisterServer r = register(1, 2);
-        catalog.submit(
-                new RegisterServer(
-                        r.server(),
-                        r.identity(),
-                        2,
-                        r.zone(),
-                        r.peerAddress(),
-                        r.nbdAddress(),
-                        List.of()));
+        catalog.submit(Cluster.offering(r, List.of()));
         assertEquals(DeviceState.FAILED, state(1));
         catalog.submit(register(1, 3));
         assertEquals(DeviceState.ONLINE, state(1));

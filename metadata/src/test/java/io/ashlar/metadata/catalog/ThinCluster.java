@@ -108,18 +108,8 @@ final class ThinCluster {
                     new Command.OfferedDevice(
                             device(10 * n + i), "/disk/" + i, mebibytes[i] * MIB));
         }
-        Command.RegisterServer usual = Cluster.register(n, 1);
-        assertInstanceOf(
-                Answer.Registered.class,
-                catalog.submit(
-                        new Command.RegisterServer(
-                                usual.server(),
-                                usual.identity(),
-                                1,
-                                zone,
-                                usual.peerAddress(),
-                                usual.nbdAddress(),
-                                devices)));
+        Command.RegisterServer usual = Cluster.register(n, 1, zone, Cluster.GIB);
+        assertInstanceOf(Answer.Registered.class, catalog.submit(Cluster.offering(usual, devices)));
         for (Command.OfferedDevice offered : devices) {
             ((Tables) tables)
                     .devices()
@@ -226,13 +216,6 @@ final class ThinCluster {
         sampleSize = most;
         report();
         report();
-    }
-
-    /** Returns the moves that a new leader would start first. */
-    List<Command> firstPass() {
-        Balancer fresh = new Balancer();
-        assertEquals(List.of(), fresh.due(tables, group(), now));
-        return fresh.due(tables, group(), now + 10 * SECOND);
     }
 
     LeaderView leader() {
